@@ -8,7 +8,7 @@ export type Actor = NamedToken & {
   readonly first: Timestamp;
   readonly last: Timestamp;
   readonly requests: number;
-  /** How many of them were refused or failed. */
+  /** How many of the requests were refused or failed. */
   readonly errors: number;
   readonly mounts: Readonly<Record<string, number>>;
   readonly operations: Readonly<Record<string, number>>;
@@ -16,17 +16,23 @@ export type Actor = NamedToken & {
   readonly paths: Readonly<Record<string, number>>;
   /** Only in a search for failures: requests by address, and by error or status code. */
   readonly failures?: Readonly<Record<"addresses" | "errors", Readonly<Record<string, number>>>>;
-  /** Where and when it was created, if the log shows that. */
+  /** Where and when the token was created, if the log shows that. */
   readonly issued: { readonly at: Timestamp; readonly path: string; readonly by: string } | undefined;
-  /** The accessor of the token that made it at `auth/token/create`: its parent, unless it is an orphan. */
+  /**
+   * The accessor of the token that created this token at `auth/token/create`. That is its parent, unless this token is
+   * an orphan.
+   */
   readonly madeBy?: string;
-  /** The outermost namespace that it was seen in; empty for the root namespace. */
+  /** The outermost namespace in which the token was seen; empty for the root namespace. */
   readonly namespace: string;
-  /** The token matches the search or was created by one that does; false if it only mentions a wanted value. */
+  /**
+   * The token matches the search, or was created by a token that does. False if its records only mention a wanted
+   * value.
+   */
   readonly wanted: boolean;
 };
 
-/** `actors` has the wanted ones first, then those with the most requests. */
+/** `actors` lists the wanted actors first, then those with the most requests. */
 export type AccessSummary = {
   readonly actors: readonly Actor[];
   readonly requests: number;

@@ -1,7 +1,7 @@
 /** The prefix of a value that an audit device has hashed. */
 export const HASH_PREFIX = "hmac-sha256:";
 
-/** NaN if it has none. */
+/** The time of the entry; NaN if it has none. */
 export function timeOf(entry: AuditEntry): number {
   const time = entry.time ?? entry["@timestamp"];
   return typeof time === "string" ? Date.parse(time) : Number.NaN;
@@ -28,8 +28,8 @@ export type EntryAuth = Fields<
 export type WrapInfo = Fields<"wrapped_accessor" | "accessor" | "token" | "ttl">;
 
 /**
- * The JSON of one audit record. It is UNTRUSTED, any field may be missing, and a `log_raw` device writes secrets into
- * it: never keep one. A shipper that parsed the record may have moved its time to `@timestamp`.
+ * The JSON of one audit record. It is UNTRUSTED, and any field may be missing. Never keep an entry, because a `log_raw`
+ * device writes secrets into it. A shipper that parsed the record may have moved its time to `@timestamp`.
  */
 export type AuditEntry = Fields<"time" | "@timestamp" | "type" | "error"> & {
   readonly auth?: EntryAuth | null;
@@ -47,7 +47,7 @@ export type AuditEntry = Fields<"time" | "@timestamp" | "type" | "error"> & {
         | "data"
       > & { readonly namespace?: Fields<"path"> | null })
     | null;
-  /** HashiCorp Vault leaves an empty one out. One that was too long to be read has empty `data`. */
+  /** HashiCorp Vault leaves out an empty response. A response that was too long to be read has empty `data`. */
   readonly response?:
     | (Fields<"data" | "mount_type" | "warnings"> & {
         readonly auth?: EntryAuth | null;

@@ -38,9 +38,12 @@ export type AuditRecord = {
   readonly loggedMount: string;
   /** `kv`; empty if the log does not have it. */
   readonly mountType: string;
-  /** It was refused, or it failed. */
+  /** The request was refused, or it failed. */
   readonly failed: boolean;
-  /** It failed, its response holds an error, or it found nothing. Quoting redacts the error, which is slow. */
+  /**
+   * Set if the request failed, its response holds an error, or it found nothing. `quoteError` redacts the error, which
+   * is slow.
+   */
   readonly failure: { readonly address: string; readonly quoteError: (shownPath: string) => string } | undefined;
   /** The token that the response issued, by a login or as a child. */
   readonly issued: NamedToken | undefined;

@@ -5,13 +5,16 @@ import { createEntryReader, MAX_RECORD_BYTES } from "./read-entries.ts";
 import type { Line } from "./split-lines.ts";
 import { isUnanswered, UNANSWERED } from "./unanswered.ts";
 
-/** The requests that count by themselves. */
+/** Matches the request records that count without a response: those that never get one, and those with an error. */
 const WANTED_REQUEST = new RegExp(`${UNANSWERED.replaceAll("/", String.raw`\\?/`)}|"error":"[^"]`, "u");
 
-/** A request and its response, to estimate what skipped bytes held. */
+/** The usual size of a request with its response, to estimate how many requests the skipped bytes held. */
 const USUAL_REQUEST_BYTES = 2800;
 
-/** Where a source puts one node's lines. It passes on responses, and the requests that have an error or get none. */
+/**
+ * Receives one node's audit lines from a source. It passes on responses, and the requests that have an error or get no
+ * response.
+ */
 export class AuditSink {
   lastRecordAt: Timestamp | undefined;
   dropped = 0;
@@ -36,7 +39,7 @@ export class AuditSink {
     this.read = ({ bytes, cut }) => reader.read({ bytes, cut, number: 0, file: "", count: 1, depth: 0 });
   }
 
-  /** With 0 bytes it marks a gap, and counts nothing. */
+  /** With 0 bytes, this marks a gap without counting a dropped request. */
   noteDropped(bytes = 1, at = this.#clock.now()): void {
     this.dropped += Math.ceil(bytes / USUAL_REQUEST_BYTES);
     this.droppedAt = Math.max(at, this.droppedAt ?? at);

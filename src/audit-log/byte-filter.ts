@@ -6,15 +6,15 @@ import { barePath, createdName, type RecordFilter } from "./record-filter.ts";
 /** The time of a record that certainly does not match; NaN if the line must be parsed. */
 export type ByteFilter = (line: Buffer) => Timestamp;
 
-/** One of them is in every line that matches. */
+/** Every line that matches contains at least one of these texts. */
 type Needles = readonly Buffer[];
 
 const BACKSLASH = 0x5c;
 
-/** It shows that a name in a login is a user's, whichever record has it. */
+/** Lines with this text are still parsed, because any record of a login may prove that a name belongs to a user. */
 const LOGIN = Buffer.from("/login/");
 
-/** Undefined if the filter has nothing that bytes can rule out. */
+/** Undefined if the filter has no condition that can be tested on a line's bytes. */
 export function createByteFilter(filter: RecordFilter, keepsLogins: boolean): ByteFilter | undefined {
   const { from = -Infinity, to = Infinity } = filter;
   const groups = needlesOf(filter);
@@ -23,7 +23,7 @@ export function createByteFilter(filter: RecordFilter, keepsLogins: boolean): By
     const index = groups.findIndex((needles) => !needles.some((needle) => line.includes(needle)));
     // The group that has ruled out this line is the most likely to rule out the next.
     if (index > 0) groups.unshift(...groups.splice(index, 1));
-    // With an escape, JSON can spell the text in other bytes.
+    // A line with a backslash is not ruled out, because JSON escapes can spell the text in other bytes.
     return index !== -1 && !line.includes(BACKSLASH);
   };
   return (line) => {

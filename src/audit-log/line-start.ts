@@ -23,7 +23,9 @@ const DATE = String.raw`(?:\p{L}{1,4}\.? )?\d{4}[-/]\d\d[-/]\d\d[T _]|[\p{L}\d]{
 const TIME = String.raw`(?:${DATE})\d\d:\d\d:\d\d\S*(?: [A-Z]{3,5}(?= [\w.-]+ \S+\]:))?|\d{10}\.\d+|\[ *\d+\.\d+\]`;
 const TAG = String.raw`(?:[\w.-]+ )?[\w.@()-]+(?:\[\d+\])?:`;
 
-/** A time with a syslog tag, a pod as `kubectl` names it, or a service as Docker Compose does. */
+/**
+ * Matches a time with a syslog tag, a pod name as `kubectl` prints it, or a service name as Docker Compose prints it.
+ */
 const COMMON_PREFIX = new RegExp(
   String.raw`^(?:<\d+>)?(?:(?:(?:${TIME})(?: ${TAG})?|\[pod/\S+\]|\w[\w.-]* +\|)(?: |$)){1,4}`,
   "u",
@@ -34,7 +36,10 @@ export function visibleText(line: string): string {
   return line.replaceAll(/\p{Cc}\[[\d;]*m|\uFEFF/gu, "");
 }
 
-/** The length of the prefix that the usual tools write; 0 if there is none. It is a guess, for a line with no start. */
+/**
+ * The length of the prefix that the usual tools write; 0 if there is none. This is a guess, for a line without a
+ * recognisable start.
+ */
 export function commonPrefixLength(line: string): number {
   return COMMON_PREFIX.exec(line.slice(0, MAX_PREFIX))?.[0].length ?? 0;
 }
@@ -46,7 +51,7 @@ export function isContinuation(line: string): boolean {
 
 /**
  * Clients choose parts of a line, and may imitate a start there. Their text always follows the server's, so only the
- * first start counts, and none inside a value.
+ * first start counts, and a start inside a value never does.
  */
 export function findLineStart(line: string): LineStart | undefined {
   const found = START.exec(line.slice(0, MAX_PREFIX));
@@ -60,7 +65,7 @@ function endsInValue(before: string): boolean {
   return isInQuotes || isInBlock(before);
 }
 
-/** Whether the line goes on with a value of the line before it. Go indents the further lines of a panic with a tab. */
+/** Whether the line continues a value of the previous line. Go indents the further lines of a panic with a tab. */
 export function isInBlock(line: string): boolean {
   const length = commonPrefixLength(line);
   const rest = line.slice(length);

@@ -21,7 +21,7 @@ export type OpenLog = {
   readonly progress: () => { readonly read: number; readonly of: number };
   /** Complete only after `content` has ended. */
   readonly source: () => { readonly name: string; readonly bytes: number; readonly sha256: string };
-  /** How many bytes at its beginning were not read, because their records are older than `from`. */
+  /** How many bytes at the beginning of the file were not read, because their records are older than `from`. */
   readonly skipped?: number;
 };
 
@@ -61,7 +61,8 @@ const UNSUPPORTED_FORMATS = [
 export async function openLog(file: string, options: OpenOptions): Promise<OpenLog> {
   const { stdin, signal, skipsDigest = false, from } = options;
   const of = file === STDIN ? 0 : await sizeOf(file);
-  // Reading reports why a file cannot be read. A pipe has no size.
+  // An error while seeking is ignored, because reading reports why a file cannot be read. A pipe has no size, and is
+  // not searched.
   const skipped = skipsDigest && from !== undefined && of > 0 ? await seekTime(file, of, from).catch(() => 0) : 0;
   const piped = () => (file === STDIN ? stdin : createReadStream(file, { highWaterMark: CHUNK_BYTES, signal }));
   const raw = of > 0 ? readChunks(file, skipped) : piped();
@@ -83,7 +84,9 @@ export async function openLog(file: string, options: OpenOptions): Promise<OpenL
   };
 }
 
-/** Reuses one buffer. A stream's new buffer for each chunk costs three times as much as reading. */
+/**
+ * Reuses one buffer. A stream allocates a new buffer for each chunk, which costs three times as much as the reading.
+ */
 async function* readChunks(file: string, start: number): AsyncGenerator<Buffer> {
   const [handle, buffer] = [await open(file), Buffer.allocUnsafe(CHUNK_BYTES)];
   try {
@@ -160,7 +163,10 @@ async function* joined(first: Buffer, rest: AsyncGenerator<Buffer>): AsyncGenera
   yield* rest;
 }
 
-/** zlib takes a NUL byte after a gzip member for the end of the file. A crash or padding may leave more behind it. */
+/**
+ * zlib treats a NUL byte after a gzip member as the end of the file. After a crash or padding, more members may follow
+ * it.
+ */
 async function* unpacked(chunks: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {
   try {
     let first = await skipNuls(Buffer.alloc(0), chunks);
@@ -171,7 +177,7 @@ async function* unpacked(chunks: AsyncGenerator<Buffer>): AsyncGenerator<Buffer>
   }
 }
 
-/** Returns the rest of the chunk that holds the next other byte; undefined if there is none. */
+/** Skips NUL bytes, and returns the rest of the chunk from the next other byte on; undefined if there is none. */
 async function skipNuls(first: Buffer, chunks: AsyncGenerator<Buffer>): Promise<Buffer | undefined> {
   for (let chunk: Buffer | undefined = first; chunk !== undefined; chunk = await nextOf(chunks)) {
     const at = chunk.findIndex((byte) => byte !== 0);
@@ -185,7 +191,7 @@ async function nextOf(chunks: AsyncGenerator<Buffer>): Promise<Buffer | undefine
   return next.done === true ? undefined : next.value;
 }
 
-/** Returns what zlib left of the last chunk that it was given. */
+/** Returns the part of the last chunk that zlib did not consume. */
 async function* unpackedUpToNul(first: Buffer, chunks: AsyncGenerator<Buffer>): AsyncGenerator<Buffer, Buffer> {
   const gunzip = createGunzip({ chunkSize: CHUNK_BYTES });
   const fed = (async () => {
@@ -208,7 +214,7 @@ async function* unpackedUpToNul(first: Buffer, chunks: AsyncGenerator<Buffer>): 
   }
 }
 
-/** A stream that closes may never call back. Its errors go to its reader. */
+/** A stream that closes may never call back, so closing ends the wait too. The stream's errors go to its reader. */
 async function writeChunk(gunzip: ReturnType<typeof createGunzip>, chunk: Buffer): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<unknown>();
   gunzip.once("close", resolve);

@@ -38,7 +38,7 @@ export function parseLine(text: string, isCut: boolean): ParsedLine {
   return { record, json, isPartial: record !== undefined };
 }
 
-/** JSON inside one of the server's own messages may be a client's, so it is left there. */
+/** JSON inside one of the server's own messages may come from a client, so it is not extracted. */
 function withoutPrefix(text: string): string {
   const start = findLineStart(text);
   return start?.kind === "json" ? text.slice(start.index) : text;
@@ -53,7 +53,9 @@ export function toEntry(json: AuditEntry): TimedEntry | undefined {
 
 const REQUEST_START = /^\{"time":"[^"]+","type":"request",/u;
 
-/** Recognises a request as either product writes it, without parsing it. False says nothing. */
+/**
+ * Recognises a request as either product writes it, without parsing it. A result of false does not rule a request out.
+ */
 export function isRequestLine(text: string): boolean {
   return text.endsWith(',"type":"request"}') || REQUEST_START.test(text);
 }

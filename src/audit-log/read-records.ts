@@ -33,7 +33,7 @@ type ReaderOptions = {
   readonly maxBytes: number;
   /** `text` is the JSON that holds the record. */
   readonly onRecord: (record: AuditRecord, text: string) => void;
-  /** Sees each whole line first. If it returns true, it has accounted for the line. */
+  /** Sees each complete line first. If it returns true, it has handled the line, and the line is not parsed. */
   readonly takes?: ((bytes: Buffer) => boolean) | undefined;
 };
 

@@ -139,7 +139,7 @@ export function spellingsOf({ namespace, path, mount, mountType }: AuditRecord):
   return namespace === "" ? paths : [...paths, ...paths.map((each) => each.slice(namespace.length))];
 }
 
-/** The returned function lists the wanted values in a record. A plain value must be the whole of a string. */
+/** The returned function lists the wanted values in a record. A plain value must match a whole string. */
 export function createValueFinder({ plain, hashes }: SearchValues): (record: AuditRecord, text: string) => string[] {
   const lengths = [...new Set([...hashes].map(({ length }) => length))];
   return ({ actor, clientTokens, issued, issuedToken }, text) => {
@@ -147,7 +147,7 @@ export function createValueFinder({ plain, hashes }: SearchValues): (record: Aud
     const found = [actor.accessor, issued?.accessor ?? "", issuedToken, ...clientTokens].filter((each) =>
       plain.has(each),
     );
-    // So is data, with `log_raw=true` or under the keys that a mount exempts from hashing.
+    // Data is in plain text too, with `log_raw=true` or under the keys that a mount exempts from hashing.
     if (plain.size > 0) for (const value of stringValuesOf(text)) if (plain.has(value)) found.push(value);
     for (let at = text.indexOf(HASH_PREFIX); at !== -1; at = text.indexOf(HASH_PREFIX, at + HASH_PREFIX.length))
       for (const length of lengths) {
@@ -158,7 +158,10 @@ export function createValueFinder({ plain, hashes }: SearchValues): (record: Aud
   };
 }
 
-/** A JSON string, with its colon if it names a field. One that was cut matches too, so that no text is scanned twice. */
+/**
+ * Matches a JSON string, with its colon if it names a field. A string that was cut matches too, so that no text is
+ * scanned twice.
+ */
 const JSON_STRING = /"([^"\\]*(?:\\.[^"\\]*)*)(")?(\s*:)?/gsu;
 
 /** Scans the line instead of parsing it, because it may be cut or have a prefix. */

@@ -29,8 +29,9 @@ export type SearchOptions = {
   /** Longer lines are cut. */
   readonly longestLine?: number;
   /**
-   * Parses only the lines that can match, so a damaged line that cannot may count as a record. To say why nothing
-   * matches takes every record, so `after-match` is for logs that cannot be read twice.
+   * Parses only the lines that can match, so a damaged line that cannot match may be counted as a record. Explaining
+   * why nothing matches needs every record. So `always` then reads the logs again, and `after-match`, which filters
+   * only after the first match, is for logs that cannot be read twice.
    */
   readonly filtersBytes?: "always" | "after-match" | undefined;
 };

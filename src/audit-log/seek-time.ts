@@ -5,7 +5,7 @@ import { nativeTimeOf } from "./native-time.ts";
 /** Records are written in nearly the order of their times. */
 const DISORDER_MS = 60_000;
 
-/** A probe needs one whole line within this. It is also the precision of the search. */
+/** A probe must find one whole line within this many bytes. This is also the precision of the search. */
 const PROBE_BYTES = 64 * 1024;
 const EVEN_PROBES = 64;
 const LINE_FEED = 0x0a;
@@ -13,8 +13,9 @@ const LINE_FEED = 0x0a;
 type Probe = { readonly position: number; readonly at: Timestamp };
 
 /**
- * The start of a line before which a plain file has only records that are older than `from`. It is 0 unless the file
- * is as Vault wrote it, and a sample of the older part is in order: people join the logs of several nodes with `cat`.
+ * Finds the start of a line before which a plain file has only records older than `from`. Returns 0 unless the file is
+ * as Vault wrote it and a sample of the older part is in order, because people join the logs of several nodes with
+ * `cat`.
  */
 export async function seekTime(file: string, size: number, from: Timestamp): Promise<number> {
   const handle = await open(file);
@@ -33,7 +34,7 @@ export async function seekTime(file: string, size: number, from: Timestamp): Pro
   }
 }
 
-/** The probes lie closer at the beginning, where a standby's short log may stand. */
+/** The probes are denser at the beginning of the file, where a standby's short log may have been put. */
 async function isInOrder(handle: FileHandle, last: Probe): Promise<boolean> {
   const even = Array.from({ length: EVEN_PROBES }, (_, index) => (index * last.position) / EVEN_PROBES);
   const early = Array.from({ length: 40 }, (_, index) => 1024 * 1.5 ** index).filter((each) => each < last.position);

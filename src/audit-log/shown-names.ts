@@ -9,7 +9,7 @@ const MAX_USERS = 100_000;
 
 const shownCache = new Map<string, string>();
 
-/** A search matches the log's own text, and shows it without secrets. */
+/** A search matches the log's original text, but shows that text without secrets. */
 export function showName(name: string): string {
   const known = shownCache.get(name);
   if (known !== undefined) return known;
@@ -19,7 +19,10 @@ export function showName(name: string): string {
   return shown;
 }
 
-/** The subject of an identity provider may be random, and is no secret. Whoever creates a token chooses its name. */
+/**
+ * An identity provider's subject may look random, but is no secret, and is shown. The name of a created token gets no
+ * such exception, because its creator chooses it.
+ */
 export function showDisplayName({ displayName, entityId }: NamedToken): string {
   const isSubject =
     entityId !== "" && /^[\w-]*(?:oidc|jwt)[\w|.@-]+$/u.test(displayName) && !displayName.startsWith("token");
@@ -35,7 +38,10 @@ export function showLocation(record: AuditRecord): Location {
   return toLocation({ namespace, path: start === -1 ? path : path.slice(0, start) + REDACTED, mount }, showName);
 }
 
-/** Shows the name in a login only if that user logs in somewhere in the log, which is known at its end. */
+/**
+ * Shows the name in a login only if that user logs in successfully somewhere in the log. That is known only at the end
+ * of the log.
+ */
 export class ShownPaths {
   readonly #users = new Set<string>();
   readonly #logins = new Map<string, { readonly user: string; readonly hidden: string }>();
@@ -43,13 +49,13 @@ export class ShownPaths {
   /** Takes every record, matching or not. */
   learn(record: AuditRecord): void {
     const { type, operation, failed, failure } = record;
-    // What a standby forwards has `failed`, and is no `failure`.
+    // A request that a standby forwards has `failed` set, but no `failure`.
     if (type !== "response" || operation !== "update" || failed || failure !== undefined) return;
     const user = userOf(record);
     if (user !== undefined && this.#users.size < MAX_USERS) this.#users.add(user);
   }
 
-  /** What to count the record's path under. It is NOT FIT TO SHOW before `resolve`. */
+  /** The key to count the record's path under. The key MUST NOT BE SHOWN without `resolve`. */
   keyOf(record: AuditRecord, shown: Location): string {
     const [user, hidden] = [userOf(record), shown.namespace + shown.path];
     if (user === undefined) return hidden;

@@ -1,6 +1,8 @@
 import type { AuditEntry } from "./audit-entry.ts";
 
-/** The device logs no response to these, or none if it is the one that is disabled. */
+/**
+ * The audit log has no response to these requests. For `sys/audit/`, only the device that is being disabled lacks it.
+ */
 export const UNANSWERED = "sys/(?:seal|step-down|audit/)";
 const UNANSWERED_PATH = new RegExp(`^${UNANSWERED}`, "u");
 
