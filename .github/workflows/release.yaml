@@ -7,6 +7,9 @@ on:
 permissions:
   contents: read
 
+# Two runs for one tag would overwrite each other's image and chart.
+concurrency: release-${{ github.ref_name }}
+
 jobs:
   ci:
     uses: ./.github/workflows/pull-request.yaml
@@ -30,17 +33,25 @@ jobs:
           name: release
           path: .cache/release
           include-hidden-files: true
+          overwrite: true
 
-  # Apart from the build, so that no dependency runs beside a token that can write.
-  draft:
+  # A job of its own, so that no npm package runs beside the token that can write. The runner has skopeo, helm and gh.
+  publish:
     needs: build
     runs-on: ubuntu-24.04
     permissions:
       contents: write
+      packages: write
     steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
       - uses: actions/download-artifact@v5
         with:
           name: release
-      - run: gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --draft --verify-tag --notes "See CHANGELOG.md." ./*
+          path: ${{ runner.temp }}/release
+      - run: .ci/publish "$RUNNER_TEMP/release"
         env:
+          RELEASE_TAG: ${{ github.ref_name }}
+          REGISTRY: ghcr.io
           GH_TOKEN: ${{ github.token }}

@@ -181,6 +181,14 @@ export const TOOLS = {
     versionArgs: ["--version"],
     get: "apt-get install syslog-ng-core syslog-ng-mod-http",
   },
+  "docker-registry": {
+    paths: [],
+    names: ["docker-registry"],
+    versionArgs: ["--version"],
+    get: "apt-get install docker-registry",
+  },
+  skopeo: { paths: [], names: ["skopeo"], versionArgs: ["--version"], get: "apt-get install skopeo" },
+  gh: { paths: [], names: ["gh"], versionArgs: ["--version"], get: "apt-get install gh" },
   etcd: { paths: [], names: ["etcd"], versionArgs: ["--version"], get: "apt-get install etcd-server" },
   "kube-apiserver": {
     paths: [".cache/kubernetes/kube-apiserver"],

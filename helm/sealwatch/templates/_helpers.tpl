@@ -138,11 +138,16 @@ capabilities:
 {{- end -}}
 {{- end -}}
 
+{{/* A published chart has its image's digest in an annotation. That digest applies only to the same repository and tag. */}}
 {{- define "sealwatch.image" -}}
+{{- $tagged := printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) -}}
+{{- $published := default "" (index .Chart.Annotations "sealwatch/image") -}}
 {{- if .Values.image.digest -}}
 {{- printf "%s@%s" .Values.image.repository .Values.image.digest -}}
+{{- else if hasPrefix (print $tagged "@") $published -}}
+{{- $published -}}
 {{- else -}}
-{{- printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) -}}
+{{- $tagged -}}
 {{- end -}}
 {{- end -}}
 

@@ -70,8 +70,11 @@ describe("the repository", () => {
     expect(having((text) => MACHINE_PATH.exec(text)?.[0] ?? here.find((path) => text.includes(path)))).toEqual([]);
   });
 
-  it("names no registry, so that everybody's own is used", () => {
-    expect(having((text) => REGISTRY.exec(text)?.[0])).toEqual([]);
+  it("names no registry to download from, so that everybody's own is used", () => {
+    const named = having((text) => text.match(new RegExp(REGISTRY, "gu"))?.join(", "));
+
+    // A release goes to the registry of the repository that runs the workflow.
+    expect(named).toEqual([".github/workflows/release.yaml: ghcr.io"]);
   });
 
   it("locks packages by content and not by download URL", async () => {
