@@ -2,15 +2,15 @@
 # `# @schema` restricts it beyond the type of its default. Names that are not here are refused.
 
 image:
-  # -- Build the image from the repository's Dockerfile, and name your own registry here.
+  # -- A published chart names the published image. With the chart of a checkout, name the repository to which you pushed your own build.
   # @schema { minLength: 1 }
   repository: sealwatch
   # -- Default: the chart's appVersion.
   tag: ""
-  # -- `sha256:…`; wins over the tag.
+  # -- A digest such as `sha256:…`, which overrides the tag. A published chart already pins the published image.
   # @schema { pattern: "^(sha256:[0-9a-f]{64})?$" }
   digest: ""
-  # -- As in every container.
+  # -- The pull policy of the image.
   # @schema { enum: [Always, IfNotPresent, Never] }
   pullPolicy: IfNotPresent
 # -- Existing Secrets for pulling the image.
@@ -28,7 +28,7 @@ commonLabels: {}
 # @schema strings
 commonAnnotations: {}
 
-# -- sealwatch's configuration file, without `listen`, `runbooks` and `store.path`, which the chart sets. A secret in it
+# -- sealwatch's configuration file, without `listen`, `runbooks` and `store.path`, which the chart sets. The chart refuses a secret here, so name the secret's file instead.
 # is refused: name its file.
 # @schema config
 config:
@@ -55,16 +55,16 @@ config:
 secrets: []
 
 runbooks:
-  # -- Offers the runbooks in the image. Yours can include them either way.
+  # -- Offers the runbooks that come with the image. Your own runbooks can include them even if this is `false`.
   builtin: true
-  # -- Your runbooks and parts, from file name to text. The name of a built-in one replaces or extends it.
+  # -- Your runbooks and their parts, as a map from file name to text. A file with the name of a built-in runbook replaces or extends that runbook.
   # @schema { propertyNames: { pattern: "^[a-z][a-z0-9-]*([.]part)?[.]yaml$" }, additionalProperties: { type: string } }
   extra: {}
-  # -- Directories with more of your runbooks, on `extraVolumes`. The chart cannot read them: see `rbac.extraSteps`.
+  # -- Directories on `extraVolumes` with more of your runbooks. The chart cannot read them, so list their Kubernetes steps in `rbac.extraSteps`.
   # @schema { items: { type: string, pattern: "^/" } }
   directories: []
 
-# -- More than one pod needs `config.store.postgres`. Each holds `config.slack.connections` connections to Slack, which
+# -- The number of pods. More than one needs `config.store.postgres`. Each pod opens `config.slack.connections` connections to Slack, and Slack allows ten in all.
 # allows ten.
 # @schema { minimum: 1 }
 replicas: 1
@@ -82,13 +82,13 @@ persistence:
   existingClaim: ""
   # -- Default: the cluster's default class.
   storageClass: ""
-  # -- Of the claim.
+  # -- The access modes of the claim.
   # @schema { minItems: 1, items: { enum: [ReadWriteOnce, ReadWriteOncePod, ReadWriteMany] } }
   accessModes: [ReadWriteOnce]
-  # -- Of the claim.
+  # -- The size of the claim.
   # @schema { pattern: "^[0-9]+(Mi|Gi|Ti)$" }
   size: 1Gi
-  # -- Of the claim.
+  # -- Annotations of the claim.
   # @schema strings
   annotations: {}
 
@@ -97,7 +97,7 @@ serviceAccount:
   create: true
   # -- Default: the release's full name.
   name: ""
-  # -- For instance the workload identity with which sealwatch accesses a backup bucket.
+  # -- Annotations of the service account, such as the workload identity for a backup bucket.
   # @schema strings
   annotations: {}
   # -- The `audience` of Vault's role. Logins with `method: kubernetes` then present a token issued for it.
@@ -108,7 +108,7 @@ rbac:
   create: true
   # -- Creates the ClusterRole that reads Kubernetes nodes and the objects of `secretDelivery`. Without it, they are not checked.
   clusterRole: true
-  # -- Checks and actions to grant although the chart sees no runbook use them, such as `kubernetes.pod`.
+  # -- Checks and actions, such as `kubernetes.pod`, whose permissions are granted although the chart sees no runbook that uses them.
   # @schema { items: { type: string } }
   extraSteps: []
 
@@ -120,13 +120,13 @@ service:
   # -- The Service serves metrics, the web UI and the webhook on one port.
   # @schema { enum: [ClusterIP, NodePort, LoadBalancer] }
   type: ClusterIP
-  # -- Of the Service.
+  # -- The port of the Service.
   # @schema { minimum: 1, maximum: 65535 }
   port: 9410
-  # -- Of the Service.
+  # -- Labels of the Service.
   # @schema strings
   labels: {}
-  # -- Of the Service.
+  # -- Annotations of the Service.
   # @schema strings
   annotations: {}
 
@@ -141,9 +141,9 @@ ingress:
   hosts: []
   # -- Default: the cluster's default class.
   className: ""
-  # -- As in an Ingress.
+  # -- The Ingress's `spec.tls`.
   tls: []
-  # -- For instance those that make your controller ask for a login.
+  # -- Annotations of the Ingress, such as those that make your controller ask for a login.
   # @schema strings
   annotations: {}
 
@@ -156,11 +156,11 @@ httpRoute:
   # -- Default: the host of `config.externalUrl`.
   # @schema { items: { type: string } }
   hostnames: []
-  # -- The Gateways, as in an HTTPRoute.
+  # -- The Gateways to which the HTTPRoute attaches.
   parentRefs: []
-  # -- As in a rule of an HTTPRoute; for instance your gateway's login.
+  # -- Filters of the HTTPRoute's rule, such as your gateway's login.
   filters: []
-  # -- Of the HTTPRoute.
+  # -- Annotations of the HTTPRoute.
   # @schema strings
   annotations: {}
 
@@ -170,7 +170,7 @@ serviceMonitor:
   # -- The scrape interval; at least `scrapeTimeout`. Keep it below the `for` of `VaultClusterSealed` (20s).
   # @schema duration
   interval: 15s
-  # -- sealwatch answers within it, whatever Vault does.
+  # -- The scrape timeout. sealwatch answers within this time, even if Vault does not.
   # @schema duration
   scrapeTimeout: 10s
   # -- Labels by which your Prometheus selects ServiceMonitors.
@@ -179,15 +179,15 @@ serviceMonitor:
   # -- Default: `https` with `tlsConfig`, else `http`.
   # @schema { enum: ["", http, https] }
   scheme: ""
-  # -- As in an endpoint. Default of `serverName`: `<Service>.<namespace>.svc`.
+  # -- The `tlsConfig` of the ServiceMonitor's endpoint. Its `serverName` defaults to `<Service>.<namespace>.svc`.
   tlsConfig: {}
-  # -- As in an endpoint.
+  # -- The `basicAuth` of the ServiceMonitor's endpoint.
   # @schema { additionalProperties: false, dependencies: { username: [password], password: [username] }, properties: {
   #   username: { $ref: "#/definitions/secretKey" }, password: { $ref: "#/definitions/secretKey" } } }
   basicAuth: {}
-  # -- As in an endpoint.
+  # -- The `relabelings` of the ServiceMonitor's endpoint.
   relabelings: []
-  # -- As in an endpoint.
+  # -- The `metricRelabelings` of the ServiceMonitor's endpoint.
   metricRelabelings: []
 
 prometheusRule:
@@ -217,7 +217,7 @@ alertmanagerConfig:
   # -- The route's matchers. `[]` takes those of the example, which also require the label `vault_cluster`.
   # @schema { items: { type: object, required: [name] } }
   matchers: [{ name: runbook, matchType: "!=", value: "" }]
-  # -- As in a webhook. Default: the Secret of `config.alertmanager.token`, and the TLS of `serviceMonitor`.
+  # -- The `httpConfig` of the webhook. Default: the Secret of `config.alertmanager.token`, and the TLS settings of `serviceMonitor`.
   httpConfig: {}
 
 dashboards:
@@ -228,7 +228,7 @@ dashboards:
   # -- Labels by which the sidecar selects ConfigMaps.
   # @schema strings
   labels: { grafana_dashboard: "1" }
-  # -- For instance `{ grafana_folder: Vault }`.
+  # -- Annotations of the dashboards' ConfigMaps, such as `{ grafana_folder: Vault }`.
   # @schema strings
   annotations: {}
 
@@ -245,41 +245,41 @@ fixedUser: true
 # -- Other ids for the pod, such as `fsGroup`. It never runs as root.
 podSecurityContext: {}
 
-# -- Of sealwatch's container. Commands in `kubectl exec` count too: `doctor` takes 100 MB or more.
+# -- The resources of sealwatch's container. Commands in `kubectl exec` count against the limit, and `doctor` needs 100 MB or more.
 resources:
   requests: { cpu: 50m, memory: 256Mi }
   limits: { memory: 512Mi }
 
-# -- Of the Deployment.
+# -- Annotations of the Deployment.
 # @schema strings
 deploymentAnnotations: {}
-# -- As in every Deployment.
+# -- How many old ReplicaSets the Deployment keeps.
 # @schema { minimum: 0 }
 revisionHistoryLimit: 10
-# -- Of the pods.
+# -- Annotations of the pods.
 # @schema strings
 podAnnotations: {}
-# -- Of the pods.
+# -- Labels of the pods.
 # @schema strings
 podLabels: {}
-# -- As in every pod.
+# -- The pods' `nodeSelector`.
 # @schema strings
 nodeSelector: {}
-# -- As in every pod.
+# -- The pods' `tolerations`.
 tolerations: []
-# -- As in every pod.
+# -- The pods' `affinity`.
 affinity: {}
-# -- As in every pod.
+# -- The pods' `topologySpreadConstraints`.
 topologySpreadConstraints: []
-# -- As in every pod.
+# -- The pods' `priorityClassName`.
 priorityClassName: ""
-# -- As in every pod.
+# -- The pods' `runtimeClassName`.
 runtimeClassName: ""
-# -- As in every pod.
+# -- The pods' `hostAliases`.
 hostAliases: []
-# -- As in every pod.
+# -- The pods' `dnsConfig`.
 dnsConfig: {}
-# -- As in every pod.
+# -- The pods' `terminationGracePeriodSeconds`.
 # @schema { minimum: 1 }
 terminationGracePeriodSeconds: 30
 
@@ -288,11 +288,11 @@ terminationGracePeriodSeconds: 30
 extraEnv: []
 # -- Secrets and ConfigMaps whose keys become environment variables.
 envFrom: []
-# -- For instance the backup directory, or a CA certificate from a ConfigMap.
+# -- More volumes, such as the backup directory or a CA certificate from a ConfigMap.
 extraVolumes: []
-# -- Where sealwatch's container mounts them.
+# -- Where sealwatch's container mounts the `extraVolumes`.
 extraVolumeMounts: []
-# -- As in every pod.
+# -- The pods' `initContainers`.
 initContainers: []
 # -- Sidecar containers, such as a proxy.
 extraContainers: []

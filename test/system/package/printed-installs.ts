@@ -11,7 +11,7 @@ const TARBALL = `sealwatch-${packageVersion()}.tgz`;
 
 const pages = (await allFiles()).filter((path) => path.endsWith(".md"));
 const texts = await Promise.all(pages.map(async (path) => await readFile(join(packageRoot, path), "utf8")));
-const lines = texts.flatMap((text) => [...text.matchAll(/^npm install [^#\n]*/gmu)].map(([line]) => line.trim()));
+const lines = texts.flatMap((text) => [...text.matchAll(/^ *npm install [^#\n]*/gmu)].map(([line]) => line.trim()));
 
 /** Each such line of any page, once. */
 export const PRINTED = [...new Set(lines)];

@@ -7,7 +7,10 @@ export const NOT_RUN: readonly (readonly [form: RegExp, why: string])[] = [
   [/^apt-get install /u, "It installs into the machine."],
   [/^(?:export SEALWATCH_SERVER=|sealwatch (?:login|logout|approve RUN)$)/u, "They need a person in a browser."],
   [/^sealwatch drill restore --from nightly --report /u, "It needs key holders."],
-  [/^(?:helm install|kubectl) /u, "They need a Kubernetes cluster."],
+  [
+    /^(?:helm (?:install|upgrade)|kubectl|sealwatch init --helm) /u,
+    "They need a Kubernetes cluster. test/system/whole-cluster runs those that install and upgrade.",
+  ],
   [/^docker /u, "They need a container engine."],
   [/^npm run mutate -- --concurrency 1$/u, "It fetches some 200 packages, and takes 18 minutes."],
   [/^npm run bench -- (?:cost|growth)$/u, "Its sizes are fixed, and too large. Another bench runs in its place."],
