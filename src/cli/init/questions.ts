@@ -107,7 +107,7 @@ const QUESTIONS: readonly Question[] = [
   },
   {
     key: "image",
-    text: "To which repository have you pushed sealwatch's image?",
+    text: "Which repository has sealwatch's image (the one in the release notes, or your own)?",
     need: ({ helm }) => (helm === undefined ? "no" : "required"),
     whyNot: (value) => (/^[\w./:@-]+$/u.test(value) ? undefined : "write it like registry.example.org/sealwatch"),
   },

@@ -1,3 +1,4 @@
+import { packageVersion } from "../../lib/package/files.ts";
 import { table } from "../io.ts";
 import { shellWord } from "../login-script.ts";
 import { shippedAuditFile } from "./audit-device.ts";
@@ -87,7 +88,7 @@ function helmSteps(plan: Plan): readonly string[] {
   return [
     `Create the namespace, if it is new: \`kubectl create namespace ${namespace}\``,
     `Create the Secret: \`kubectl --namespace ${namespace} create secret generic ${RELEASE} --from-file=secrets\``,
-    `Install the chart: \`helm install ${RELEASE} CHECKOUT/helm/sealwatch --namespace ${namespace} --values ${mainFile(plan)} --wait\`. Without the Prometheus operator, add \`${WITHOUT_OPERATOR}\``,
+    `Install the chart: \`helm install ${RELEASE} CHART --version ${packageVersion()} --namespace ${namespace} --values ${mainFile(plan)} --wait\`. CHART is the address in the release notes, or helm/sealwatch in a checkout. Without the Prometheus operator, add \`${WITHOUT_OPERATOR}\``,
     `Check everything: \`kubectl --namespace ${namespace} exec deployment/${RELEASE} -- sealwatch doctor\``,
     protocol === "https:"
       ? `Route ${plan.externalUrl} to the Service ${RELEASE}, for instance with the chart's \`ingress\` or \`httpRoute\`.`

@@ -1,9 +1,11 @@
 /* Started by run.ts inside the cluster, in an empty directory: uses sealwatch beside three servers, as it says to. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
+import { startReleaseTarget } from "../package/release-target.ts";
 import { addBackups, IN_SEALWATCH, installSealwatch, printedByInit } from "./install.ts";
 import { KMS_HOST, KMS_KEY, KMS_TOKEN, setKmsAccess } from "./kms.ts";
 import { answers, asAlice, carryOut } from "./on-call.ts";
+import { publish } from "./publish.ts";
 import { activePod, asRoot, inPod, KUBECTL, startServers, typeShares, valueOf } from "./servers.ts";
 import {
   binary,
@@ -20,10 +22,11 @@ import { attend, eventually, portForward, shell, type Reaction } from "./shell.t
 
 const SEALWATCH = `${IN_SEALWATCH} sealwatch`;
 
-async function check(name: string, task: () => Promise<void>): Promise<void> {
+async function check<T>(name: string, task: () => Promise<T>): Promise<T> {
   const startedAt = performance.now();
-  await task();
+  const result = await task();
   process.stdout.write(`passed ${((performance.now() - startedAt) / 1000).toFixed(0).padStart(4)} s  ${name}\n`);
+  return result;
 }
 
 const podIds = async (): Promise<readonly string[]> => (await valueOf("pods", ".items[*].metadata.uid")).split(" ");
@@ -35,10 +38,15 @@ async function crashLoop(pod: string): Promise<void> {
   await eventually(`${KUBECTL} get pod ${pod} | grep CrashLoopBackOff`);
 }
 
+await using target = await startReleaseTarget();
+const published = await check("the release is published", async () => await publish(target));
+
 await check("three servers start, vote, and label their pods", startServers);
 
-await check("the steps of `init --helm` install sealwatch, and `helm test` reaches it", async () => {
-  await installSealwatch();
+await check("the steps of `init --helm` install the published chart and image, and `helm test` passes", async () => {
+  await installSealwatch(published);
+  const image = "jsonpath={.items[*].spec.containers[*].image}";
+  assert.equal(await shell(`kubectl --namespace sealwatch get pods --output '${image}'`), published.pinnedImage);
   await shell("helm test sealwatch --namespace sealwatch");
 });
 
@@ -86,7 +94,7 @@ if (isTransit)
     assert.deepEqual(await replacedSince(before), []);
   });
 
-await check("backups are added with the script that the pod prints", addBackups);
+await check("backups are added with the script that the pod prints", async () => await addBackups(published));
 
 await check("a Secret that is made later reaches the pod without a restart", async () => {
   await asRoot(`${binary} policy write drill - <<'EOF'\n${await shell(`${SEALWATCH} policy drill`)}\nEOF`);

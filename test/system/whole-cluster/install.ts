@@ -1,12 +1,12 @@
-/* Installs sealwatch by the steps that `init --helm` prints, and later adds backups as the manuals say. */
+/* Installs the published chart by the steps that `init --helm` prints, and later adds backups as the manuals say. */
 import assert from "node:assert/strict";
-import { readFile, writeFile } from "node:fs/promises";
+import { appendFile, readFile, writeFile } from "node:fs/promises";
 import { parseDocument } from "yaml";
-import { packageRoot } from "../../../src/lib/package/files.ts";
 import { KMS_HOST, KMS_PODS, SEAL_STANZA } from "./kms.ts";
+import type { Published } from "./publish.ts";
 import { asRoot, CA_FILE, KUBECTL, readKeys } from "./servers.ts";
 import { binary, isTransit, NAMESPACE, scheme, statefulSet } from "./setting.ts";
-import { portForward, shell } from "./shell.ts";
+import { documented, portForward, shell } from "./shell.ts";
 
 export const IN_SEALWATCH = "kubectl --namespace sealwatch exec deployment/sealwatch --";
 const STEPS_FILE = "init.txt";
@@ -14,26 +14,36 @@ const STEPS_FILE = "init.txt";
 /** The command with these words among those that `init` printed. */
 export async function printedByInit(words: string): Promise<string> {
   const commands = (await readFile(STEPS_FILE, "utf8")).split("`").filter((_, index) => index % 2 === 1);
-  const command = commands.find((each) => each.includes(words)) ?? assert.fail(`init printed no \`${words}\``);
-  return command.replace("CHECKOUT", packageRoot);
+  return commands.find((each) => each.includes(words)) ?? assert.fail(`init printed no \`${words}\``);
 }
 
-const helmInstall = async (): Promise<string> =>
-  `${await printedByInit("helm install")} ${await printedByInit("--set")}`;
+/** This cluster has no Prometheus operator. */
+const helm = async (line: string, { chart }: Published): Promise<string> =>
+  await shell(`${line.replace("CHART", chart)} ${await printedByInit("--set")}`);
+
+/** The registry asks for a password, as that of a private repository does. */
+async function addPullSecret(): Promise<void> {
+  const source = '--type=kubernetes.io/dockerconfigjson --from-file=.dockerconfigjson="$HELM_REGISTRY_CONFIG"';
+  await shell(`kubectl --namespace sealwatch create secret generic registry ${source}`);
+  await appendFile("values.yaml", "imagePullSecrets: [{ name: registry }]\n");
+}
 
 /** From a workstation. The charts' main Service leads to any pod, so this takes the harder case, a standby. */
-export async function installSealwatch(): Promise<void> {
+export async function installSealwatch(published: Published): Promise<void> {
   using _forward = await portForward(`${KUBECTL} port-forward service/${statefulSet}-standby 8200`);
   const prefix = binary.toUpperCase();
   const ca = isTransit ? `${prefix}_CACERT=${CA_FILE}` : "";
   const login = `export ${prefix}_TOKEN=$(cat) ${prefix}_ADDR=${scheme}://127.0.0.1:8200 ${ca}`;
-  const flags = `--image sealwatch.test/sealwatch:1 --pod-namespace ${NAMESPACE} --name prod --approver alice,bob,carol`;
+  const init = documented("sealwatch init --helm")
+    .replace("IMAGE", published.image)
+    .replace("POD_NAMESPACE", NAMESPACE);
   const { root_token: token } = await readKeys();
-  await shell(`${login}; sealwatch init --helm sealwatch ${flags} --out . > ${STEPS_FILE}`, token);
+  await shell(`${login}; ${init} > ${STEPS_FILE}`, token);
   await shell(`${login}; ${await printedByInit("sh vault-setup.sh")}`, token);
   await shell(await printedByInit("create namespace"));
   await shell(await printedByInit("create secret"));
-  await shell(await helmInstall());
+  await addPullSecret();
+  await helm(await printedByInit("helm install"), published);
 }
 
 const BACKUP = {
@@ -48,7 +58,7 @@ const RESTORE_DRILL = {
   pod: { namespace: "vault-drills", ...(isTransit && { seal: { name: "seal", key: "hcl" }, allowPods: [KMS_PODS] }) },
 };
 
-export async function addBackups(): Promise<void> {
+export async function addBackups(published: Published): Promise<void> {
   await shell("kubectl create namespace vault-drills");
   await shell("kubectl label namespace vault-drills pod-security.kubernetes.io/enforce=restricted");
   if (isTransit)
@@ -63,6 +73,6 @@ export async function addBackups(): Promise<void> {
   // As much as a server gets, or a busy machine starves it.
   values.setIn(["resources", "requests", "cpu"], "300m");
   await writeFile("values.yaml", values.toString());
-  const notes = await shell((await helmInstall()).replace("install", "upgrade"));
+  const notes = await helm(documented("helm upgrade sealwatch"), published);
   await asRoot(await shell(/kubectl .* policy kubernetes-auth .*/u.exec(notes)?.[0] ?? assert.fail(notes)));
 }

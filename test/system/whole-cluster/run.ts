@@ -1,9 +1,9 @@
 /*
- * `node test/system/whole-cluster/run.ts vault|openbao [transit|shamir] [CHART]`: builds the images, and runs checks.ts in a
- * Kubernetes cluster with a real kubelet and real controllers. test/README.md says what it needs.
+ * `node test/system/whole-cluster/run.ts vault|openbao [transit|shamir] [CHART]`: builds a release and the servers' images,
+ * and runs checks.ts in a Kubernetes cluster with a real kubelet and real controllers. test/README.md says what it needs.
  */
 import { spawnSync } from "node:child_process";
-import { copyFile, mkdir, readFile, symlink, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { packageRoot } from "../../../src/lib/package/files.ts";
 import { findEngine } from "../package/engine.ts";
@@ -22,16 +22,12 @@ const work = directory.path;
 const [archives, context] = [join(work, "archives"), join(work, "context")];
 await Promise.all([mkdir(archives), mkdir(context)]);
 
-/** Moves an image from the engine into an archive, from which the cluster takes it. */
-const archive = async (image: string): Promise<void> => {
-  await shell(`${engine} save --output ${join(archives, image.replaceAll(/\W/gu, "-"))}.tar ${image}`);
-  await shell(`${engine} rmi --no-prune ${image}`);
-};
-
+/** Builds an image into an archive, which the cluster imports. Only sealwatch's own image comes from the registry. */
 const build = async (image: string, step: string): Promise<void> => {
   await writeFile(join(context, "Dockerfile"), `FROM node:24-slim\n${step}\n`);
   await shell(`${engine} build --tag ${image} ${context}`);
-  await archive(image);
+  await shell(`${engine} save --output ${join(archives, image.replaceAll(/\W/gu, "-"))}.tar ${image}`);
+  await shell(`${engine} rmi --no-prune ${image}`);
 };
 
 await build("sealwatch.test/pause:1", 'ENTRYPOINT ["sleep", "infinity"]');
@@ -48,19 +44,13 @@ for (const tool of [`${product}-previous`, product] as const) {
   versions.push(version);
 }
 
-const image = "sealwatch.test/sealwatch:1";
-const ours = (line: string): string => line.replace("docker", engine).replace(" sealwatch ", ` ${image} `);
-await shell(`cd ${packageRoot} && ${ours(documented("docker build "))}`);
-await shell(`cd ${work} && ${ours(documented("docker run "))}`);
-if (!(await readFile(join(work, "sealwatch.cdx.json"), "utf8")).includes("CycloneDX"))
-  throw new Error("the manual's command gave no SBOM");
-// People's own terminals get the same build.
-await shell(`${engine} run --rm --network none --entrypoint tar ${image} -c /app | tar -x -C ${work}`);
-await symlink(join(work, "app/dist/sealwatch.cjs"), join(work, "sealwatch"));
-await archive(image);
+// The audit is left out, because its result depends on today's advisories and not on this commit.
+await shell(`${packageRoot}/.ci/release tarball sbom chart image`);
+// People's own terminals get the release's tarball.
+await shell(`cd ${packageRoot}/.cache/release && npm_config_prefix=${work} ${documented("npm install -g ./")}`);
 
 const clients = (["helm", "kubectl", product] as const).map((tool) => dirname(requireBinary(tool)));
-const tools = [work, dirname(process.execPath), join(CACHE, "whole-cluster/bin"), ...clients];
+const tools = [join(work, "bin"), dirname(process.execPath), join(CACHE, "whole-cluster/bin"), ...clients];
 const checks = [process.execPath, join(import.meta.dirname, "checks.ts"), product, seal, resolve(chart), ...versions];
 const { status } = spawnSync(join(import.meta.dirname, "with-cluster"), [archives, ...checks], {
   cwd: work,
