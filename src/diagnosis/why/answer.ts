@@ -14,7 +14,7 @@ export type Remedy = {
 };
 
 /**
- * Whole sentences, with untrusted log text in backticks. They contain no number that grows, so that a card is not
+ * Whole sentences, with untrusted log text in backticks (P18). They contain no number that grows, so that a card is not
  * edited at every poll.
  */
 export type Account = Remedy & {
@@ -48,7 +48,7 @@ export type Trouble = {
   readonly since: Timestamp;
 };
 
-/** All of an entry's text except `advice` is log text, which is only for readers who may see logs. */
+/** All of an entry's text except `advice` is log text, which is only for readers who may see logs (P18). */
 export type WhyEntry = Account &
   Trouble & {
     readonly callers: readonly string[];
