@@ -4,7 +4,7 @@ import type { LogQuote } from "../logs/log-quote.ts";
 import { NOT_CONNECTED, recentChanges, type RecentChanges } from "../reports/recent-changes.ts";
 import type { ClientExplainer } from "../why/answer.ts";
 
-/** What the surfaces show of the audit log. All of it is log text, so it is only for readers who may see logs. */
+/** What the surfaces show of the audit log. All of it is log text, so it is only for readers who may see logs (P18). */
 export type AuditView = RecentChanges & {
   /**
    * The log quotes for each failure and each busy caller. A run shows a topic if one of its checks has returned one of
