@@ -7,7 +7,9 @@ import { shortList } from "../../lib/short-list.ts";
 import type { AuditEvidence } from "../audit/audit-evidence.ts";
 import { describeChange } from "../audit/describe-change.ts";
 
-/** An administrative write, a security event, or both. Its names and paths are only for readers who may see logs. */
+/**
+ * An administrative write, a security event, or both. Its names and paths are only for readers who may see logs (P18).
+ */
 export type ListedChange = Pick<AuditEvent, "at" | "caller" | "address" | "operation" | "path"> & {
   readonly fields: readonly string[];
   readonly events: readonly AuditEventKind[];

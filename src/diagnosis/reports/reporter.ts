@@ -11,9 +11,9 @@ import { buildExpiryList, type ExpiryList } from "./expiry-list.ts";
 import { buildClusterStatus, type ClusterStatus } from "./status-report.ts";
 
 /**
- * What each command prints about one cluster. Any of it may be log text, which is only for readers who may see logs.
- * The API sends it to terminals of other versions. So it is plain JSON, and keys may be added, but never renamed or
- * removed.
+ * What each command prints about one cluster. Any of it may be log text, which is only for readers who may see logs
+ * (P18). The API sends it to terminals of other versions. So it is plain JSON, and keys may be added, but never renamed
+ * or removed.
  */
 export type Reports = {
   readonly status: ClusterStatus;
@@ -39,7 +39,9 @@ type ReporterOptions = {
   readonly clock: Clock;
 };
 
-/** A terminal with a configuration runs the reporter itself. The server runs it for a terminal with `--server`. */
+/**
+ * A terminal with a configuration runs the reporter itself. The server runs it for a terminal with `--server` (P13).
+ */
 export function createReporter({ poll, readAnew, secretPrefixes, fitNextAction, clock }: ReporterOptions): Reporter {
   return {
     status: async (cluster) => {
