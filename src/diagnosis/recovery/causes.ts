@@ -1,6 +1,6 @@
 /*
  * Finds the causes that people must fix before a step can help. A node's log decides only whether a fix is needed, and
- * on which node. Log text never chooses a command.
+ * on which node. Log text never chooses a command (P18).
  */
 import type { RecoveryContext } from "./context.ts";
 import { isNewProcess } from "./effects.ts";

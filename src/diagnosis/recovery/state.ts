@@ -25,7 +25,7 @@ import type { Topology, TopologyMember } from "../observation/topology.ts";
 export type RecoveryNodeState =
   TopologyMember["state"] | "migrating" | "hanging" | "starting" | "unknown" | "hidden" | "restarting" | "rejoining";
 
-/** The parts of a standing error that may influence the choice of a step. Log text never chooses a command. */
+/** The parts of a standing error that may influence the choice of a step. Log text never chooses a command (P18). */
 export type ReportedError = Pick<StandingError, "since" | "isOfKms"> & {
   /** The node has exited with this error, and another start would fail in the same way. */
   readonly isExit: boolean;
