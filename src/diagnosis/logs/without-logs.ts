@@ -1,7 +1,7 @@
 import type { ClusterStatusView } from "../views/status-view.ts";
 import { isClearError } from "./log-quote.ts";
 
-/** The status for readers who may not see the nodes' logs. */
+/** The status for readers who may not see the nodes' logs (P18). */
 export function withoutLogs({ logQuotes: _all, audit: _audit, ...view }: ClusterStatusView): ClusterStatusView {
   if (view.next === undefined) return view;
   const { logQuotes = [], ...next } = view.next;
