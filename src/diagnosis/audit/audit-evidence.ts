@@ -8,7 +8,8 @@ import type { Lookup } from "../why/lookups.ts";
 import type { FailureCause } from "./failure-cause.ts";
 
 /**
- * Callers that fail in the same way at one mount. Names and paths are UNTRUSTED, and only for readers who may see logs.
+ * Callers that fail in the same way at one mount. Names and paths are UNTRUSTED, and only for readers who may see logs
+ * (P18).
  */
 export type ClientFailure = {
   /**
