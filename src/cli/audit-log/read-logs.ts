@@ -33,7 +33,7 @@ export async function readLogs(
   const isRepeatable = (await Promise.all(flags.file.map(canReread))).every(Boolean);
   const found = await searchLogs({
     logs: flags.file.map((file) => async () => await openLog(file, { stdin, signal, skipsDigest, from: filter.from })),
-    // What is kept as evidence accounts for every line.
+    // A result that is kept as evidence must count every line, so only other searches skip lines unparsed.
     filtersBytes: skipsDigest ? (isRepeatable ? "always" : "after-match") : undefined,
     filter,
     paths: flags.paths,

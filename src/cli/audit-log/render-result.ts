@@ -45,7 +45,7 @@ export function renderResultJson(result: SearchResult): unknown {
     actors: found.actors.map(({ first, last, issued, ...actor }) => ({
       ...actor,
       accessor: shownAccessor(actor.accessor, Infinity),
-      // Left out: it may be a plain accessor.
+      // `madeBy` is left out, because it may be a plain accessor.
       madeBy: undefined,
       first: toIso(first),
       last: toIso(last),
@@ -86,7 +86,7 @@ function detailOf({ accessor, issued, paths, failures }: Actor): readonly string
 
 function failureLines(failures: Actor["failures"]): readonly string[] {
   const listed = (label: string, held: Readonly<Record<string, number>> = {}): readonly string[] => {
-    // An object lists a key such as 404 first.
+    // Sort by count again, because JavaScript moves an integer key such as 404 to the front of an object.
     const lines = Object.entries(held)
       .toSorted(([, left], [, right]) => right - left)
       .map(([name, count]) => `${count} × ${label} ${clean(name)}`);

@@ -64,7 +64,9 @@ async function hashValues(
   });
 }
 
-/** Exists only in the copy of the environment from which the cluster reads its token. */
+/**
+ * The variable that holds a token from stdin. It is set only in a copy of the environment, for the cluster's client.
+ */
 const PIPED_TOKEN = "STANDARD_INPUT";
 
 /** With `--token-file`, the investigator's own token replaces the cluster's logins. */
@@ -103,7 +105,7 @@ async function withActiveNode<T>(
 
 type Listing = SearchResult & {
   readonly name: string;
-  /** Empty to find it by its salt. */
+  /** The audit device that wrote the log. If it is empty, each device's salt is tried. */
   readonly device: string;
   readonly mostTokens: number;
   readonly cluster: TargetCluster;
