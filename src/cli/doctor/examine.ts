@@ -43,7 +43,7 @@ export type TokenExam = {
   readonly token: Outcome<OwnToken>;
   readonly capabilities: Outcome<HeldCapabilities>;
   readonly raft: Outcome<RaftConfiguration>;
-  /** Undefined if the token may not read them, which is fine: no collector needs them. */
+  /** The value is undefined if the token may not read the server's settings. No collector needs them. */
   readonly settings: Outcome<ServerSettings | undefined>;
 };
 
@@ -59,14 +59,14 @@ export type BackupExam = {
 /** Everything that the rules need. The rules themselves make no requests. */
 export type ClusterExam = {
   readonly config: ClusterConfig;
-  /** There is no configuration file. */
+  /** Set if sealwatch runs without a configuration file. */
   readonly isImplicit?: true | undefined;
   readonly at: Timestamp;
   readonly product: Product;
   /** The same diagnosis that `status`, Slack and the alerts use. */
   readonly evaluation: Evaluation;
   readonly nodes: readonly NodeExam[];
-  /** Only a node that is known to belong to this cluster. */
+  /** The active node. It is a failure if that node is not known to belong to this cluster. */
   readonly active: Outcome<VaultNode>;
   /** The enabled collectors. */
   readonly collectors: readonly Pick<Collector, "name" | "policy">[];
@@ -127,7 +127,10 @@ const CALL_MS = 3000;
 /** Timeout for probing a node; each of the probe's calls gets a little more than half of it. */
 const PROBE_MS = 5000;
 
-/** Timeout for the whole examination. The diagnosis has its own: if aborted, it would take every node for unreachable. */
+/**
+ * Timeout for the whole examination. It does not abort the diagnosis, which has its own timeout. An aborted diagnosis
+ * would report every node as unreachable.
+ */
 const TOTAL_MS = 27_000;
 
 /** TTL of a trial token, as a step would request it. The token is revoked at once. */
@@ -152,7 +155,7 @@ export async function examineCluster(options: ExaminationOptions): Promise<Omit<
     cluster,
     observations.map(({ probe }) => probe),
   );
-  // Not beside the probes: on a slow storage or a busy machine, they would make its requests time out.
+  // The diagnosis runs after the probes. In parallel, its requests could time out on slow storage or a busy machine.
   const evaluation = await options.diagnose(cluster, { signal: new AbortController().signal });
   const claimed =
     "failure" in first && hasConfirmedLeader(evaluation.leaderStatus)
@@ -214,7 +217,10 @@ async function observeNode(
   return { probe, openMetrics };
 }
 
-/** Compares names, because behind a load balancer the active node is a new object at every search. */
+/**
+ * Returns the active node, or its probe's failure if the node may belong to another cluster. Nodes are compared by
+ * name, because behind a load balancer each lookup of the active node returns a new object.
+ */
 function ifOurs(active: Outcome<VaultNode>, probes: readonly NodeProbe[], { nodes }: Evaluation): Outcome<VaultNode> {
   if ("failure" in active) return active;
   const { name } = active.value;

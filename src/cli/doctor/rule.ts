@@ -16,7 +16,10 @@ export type Rule = {
   readonly evaluate: (exam: ClusterExam) => readonly Verdict[];
 };
 
-/** For what needs the active node. Only the diagnosis says that there is none. */
+/**
+ * The warning for a check that was skipped because it needs the active node. It says "no node is active" only if the
+ * diagnosis confirms that.
+ */
 export function notTried(what: string, { active, evaluation }: Pick<ClusterExam, "active" | "evaluation">): Verdict {
   const failure = failureOf(active);
   if (evaluation.leaderStatus.by === "nobody")

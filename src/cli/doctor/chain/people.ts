@@ -11,10 +11,13 @@ import { checkSlackApp } from "../../subcommands/slack-check.ts";
 import { failed, ok, warning, type Verdict } from "../../verdict.ts";
 
 const TIMEOUT_MS = 10_000;
-/** Each listed person is looked up in Slack, a few at a time. */
+/** The timeout for all Slack checks. It is long because each listed person is looked up, a few at a time. */
 const SLACK_MS = 25_000;
 
-/** The problems that `sealwatch slack check` finds. If Slack refuses the bot token, nothing else can be known. */
+/**
+ * The problems that `sealwatch slack check` finds. A refused bot token is reported alone, because the other checks
+ * depend on it.
+ */
 export async function checkSlack({ slack, ...config }: Config, env: Env): Promise<readonly Verdict[]> {
   if (slack === undefined) return [];
   try {

@@ -66,7 +66,7 @@ function adviceOnUnverified(doubt: UnverifiedReason, inspect: string): string {
   return advice[doubt];
 }
 
-/** Says nothing of a cluster that was never drilled and is not meant to be. */
+/** Returns no verdict for a cluster that has no recorded restore drill and no `restoreDrill.every`. */
 function evaluateDrills({ config, backups: destinations, at }: ClusterExam): readonly Verdict[] {
   const command = (name: string): string => `\`sealwatch drill restore --from ${name}\``;
   const recorded = destinations.flatMap(({ config: { name }, lastDrill }) => {

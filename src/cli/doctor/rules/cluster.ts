@@ -192,7 +192,7 @@ export const version: Rule = {
   },
 };
 
-/** Their own rules say why these are unknown. */
+/** The problems that have their own doctor check. That check explains why such a problem's state is unknown. */
 const COVERED: ReadonlySet<string> = new Set(
   PROBLEMS.filter(({ traits }) => traits?.hasDoctorCheck).map(({ name }) => name),
 );

@@ -13,7 +13,7 @@ const SOURCES = { file: "its file", pod: "its pod", push: "a shipper" } as const
 
 const RECENT_MS = 3_600_000;
 
-/** A log that is missing is no problem: everything else works without it. */
+/** Each node's server log can be read. Having no log source at all is fine, because logs are optional. */
 export const logs: Rule = {
   name: "logs",
   evaluate: ({ evaluation: { logs: evidence, nodes, at } }) =>
@@ -59,7 +59,7 @@ const AUDIT_OFFER =
 
 const MAX_LAG_MS = 30_000;
 
-/** sealwatch's own requests are audited, so a leader's log is not quiet for this long. */
+/** sealwatch's own requests are audited, so a working audit log of the leader gets a record within this time. */
 const MAX_QUIET_MS = 600_000;
 
 const IF_MISSING = {
@@ -74,7 +74,10 @@ const IF_TOO_FAST = {
   push: "read the shipper's own log, and filter there; see docs/logs.md",
 } as const;
 
-/** Vault's standbys write no records, and OpenBao's only if clients reach them. */
+/**
+ * Audit records arrive from each node. A standby may have none: on Vault it writes no records, and on OpenBao it writes
+ * them only if clients reach it.
+ */
 export const auditLogs: Rule = {
   name: "audit-log",
   evaluate: ({ evaluation: { audit, nodes, leaderStatus, at } }) =>

@@ -31,7 +31,7 @@ function evaluateAnonymousAccess({ nodes }: ClusterExam): readonly Verdict[] {
   return [warning(`${names} shows mounts, policies and counts without a token (unauthenticated_metrics_access)`, fix)];
 }
 
-/** A request that fails with one of these was neither served nor refused. */
+/** A request that fails for one of these reasons does not show whether anonymous access is allowed. */
 const NO_RESPONSE_REASONS: readonly FailureReason[] = [
   "timeout",
   "unreachable",

@@ -56,7 +56,7 @@ function evaluateTtl({ config, token: exam }: ClusterExam): Verdict {
 
 function evaluateShortTtl({ ttlSeconds, creationTtlSeconds, wasRenewed }: OwnToken, isInFile: boolean): Verdict {
   const left = formatDuration(ttlSeconds * 1000);
-  // An agent renews its token at once, and again before a tenth of its life is left.
+  // Vault Agent renews a token right after the login, and again while more than a tenth of its TTL is left.
   if (isInFile && wasRenewed === true && ttlSeconds > creationTtlSeconds / 10 && creationTtlSeconds < SOON_S)
     return ok(`valid for ${left}, and another program, such as an agent, has renewed it`);
   const fix = isInFile
@@ -100,7 +100,7 @@ export const permissions: Rule = {
   },
 };
 
-/** No policy reaches a namespace above or beside the token's own. */
+/** A token works only in its own namespace and in those below it, whatever its policies say. */
 function evaluateNamespace({ token, config }: ClusterExam): Verdict | undefined {
   const home = valueOf(token?.token)?.namespace;
   if (home === undefined || namespacePath(config.namespace).startsWith(home)) return undefined;
