@@ -5,16 +5,16 @@ import type { LocalServer } from "./local-servers.ts";
 import { SHIPPERS, type ShipperName } from "./log-shippers.ts";
 
 export type AuditDevices = {
-  /** Of all devices, without the trailing slash. */
+  /** The names of all audit devices, without the trailing slash. */
   readonly names: readonly string[];
   /** The `file_path` of the device that sealwatch would follow: a file if there is one, or else `stdout`. */
   readonly path: string | undefined;
-  /** Only the server's own user may read that file. */
+  /** True if only the Vault server's user may read the file at `path`. */
   readonly isPrivate: boolean;
   readonly hasStdout: boolean;
 };
 
-/** `path` is its `file_path`. */
+/** An audit device that `init` proposes. `path` is the device's `file_path` option. */
 export type NewAuditDevice = { readonly name: string; readonly path: string };
 
 type Cluster = {
@@ -30,7 +30,10 @@ const Devices = z.object({
   data: z.record(z.string(), z.object({ type: z.string(), options: z.record(z.string(), z.string()).nullish() })),
 });
 
-/** sealwatch can follow a device that writes every request as JSON, with hashed secrets. */
+/**
+ * Lists the audit devices, and picks one that sealwatch can follow: a file device that writes every request as JSON,
+ * with hashed secrets.
+ */
 export async function readAuditDevices(entry: Pick<VaultNode, "read">): Promise<AuditDevices | undefined> {
   const { path: devicesPath, token } = sysAudit;
   const devices = await entry
@@ -45,7 +48,7 @@ export async function readAuditDevices(entry: Pick<VaultNode, "read">): Promise<
     )
     .map(({ path = "", file_path = path, mode = "0600" }) => ({
       path: file_path.replace(/^(?:\/dev\/)?stdout$/iu, "stdout"),
-      // With the mode 0, the server leaves the file's permissions to its owner.
+      // The mode 0000 does not count as private, because with that mode Vault leaves the file's permissions alone.
       isPrivate: /[1-7]00$/u.test(mode),
     }))
     .filter(({ path }) => !/^(?:discard$|\/dev\/|$)/iu.test(path));
@@ -59,7 +62,10 @@ export async function readAuditDevices(entry: Pick<VaultNode, "read">): Promise<
   };
 }
 
-/** The user and group that reads the logs on the nodes; undefined if it needs no permission, or nothing reads there. */
+/**
+ * The name of the user and group that reads the log files on the nodes. Undefined if the reader needs no extra
+ * permission, or if nothing reads the files.
+ */
 export function logReader({ localServers }: Cluster, { logShipper, helm }: Setup): string | undefined {
   if (logShipper !== undefined) return SHIPPERS[logShipper].user;
   const isOtherUser = [...(localServers?.values() ?? [])].some(({ uid }) => uid !== process.getuid?.());
@@ -67,8 +73,9 @@ export function logReader({ localServers }: Cluster, { logShipper, helm }: Setup
 }
 
 /**
- * A device whose file is private gets a second one beside it: its mode cannot be changed without disabling it, and the
- * server resets the file's own permissions.
+ * Returns the audit device to add, if one is needed. A second device is also proposed if the log's reader may not read
+ * the existing device's file. A device's mode cannot be changed without disabling the device, and Vault undoes a chmod
+ * of the file.
  */
 export function planAuditDevice(found: Cluster, setup: Setup): NewAuditDevice | undefined {
   const { audit, pods, product, localServers } = found;
@@ -83,7 +90,7 @@ export function planAuditDevice(found: Cluster, setup: Setup): NewAuditDevice | 
   return { name, path: isHostShared ? `${name}-audit.log` : `/var/log/${product}-audit/${name}.log` };
 }
 
-/** The usual path stands in for one that the cluster has not reported in full. */
+/** The audit file that a log shipper reads. Falls back to the usual path if no absolute path is known. */
 export function shippedAuditFile(plan: {
   readonly found: Cluster;
   readonly newAuditDevice: NewAuditDevice | undefined;

@@ -26,7 +26,7 @@ export const SECRETS = {
 /** The name of the release, its service account and its Secret. */
 export const RELEASE = "sealwatch";
 
-/** Of the service account's token, so that Vault cannot use it at the Kubernetes API. */
+/** The audience of the service account's token. It keeps Vault from using that token at the Kubernetes API. */
 export const AUDIENCE = "vault";
 
 function secret({ helm }: Plan, name: string): { readonly file: string } {
@@ -80,7 +80,10 @@ function clusterOf(plan: Plan): ClusterInput {
   };
 }
 
-/** `--node` may have renamed the nodes. A pod of sealwatch cannot read this host's files. */
+/**
+ * Adds the log files of a node that runs on this host. The node is matched by address, because `--node` may have
+ * renamed it. With Helm nothing is added, because sealwatch's pod cannot read this host's files.
+ */
 export function withLogFile(node: NodeEntry, { found, helm, newAuditDevice }: Plan): NodeEntry & LogFiles {
   const server = found.localServers?.get(found.nodes.find(({ address }) => address === node.address)?.name ?? "");
   if (helm !== undefined || server === undefined) return node;
@@ -120,7 +123,10 @@ function tlsOf(plan: Plan): NonNullable<ClusterInput["tls"]> {
   };
 }
 
-/** The weakest rules with which this many people can pass every gate. Only an admin can break a lock. */
+/**
+ * Relaxes the approval rules just enough for this many people to pass every gate. The first person becomes an admin,
+ * because only an admin can break a lock.
+ */
 function accessOf(plan: Plan): NonNullable<ConfigInput["access"]> {
   const { people } = plan;
   return {

@@ -4,5 +4,5 @@ export const ADDITIONS_FILE = "server-additions.hcl";
 export const MANIFEST_FILE = "slack-manifest.yaml";
 export const ALERTMANAGER_FILE = "alertmanager/alertmanager.yml";
 
-/** In the directory `prometheus`. */
+/** This file is written into the directory `prometheus`. */
 export const RULES_FILE = "sealwatch.rules.yaml";

@@ -60,7 +60,7 @@ export async function filesOf(plan: Plan, settings: Settings, flags: InitFlags):
   ];
 }
 
-/** A fragment holds the token. */
+/** The log shipper's configuration for each node. These files are secret, because they contain the push token. */
 function shipperFiles(plan: Plan): readonly NewFile[] {
   const { logShipper, name: cluster, nodes, externalUrl, found } = plan;
   if (logShipper === undefined) return [];
@@ -81,10 +81,13 @@ function shipperFiles(plan: Plan): readonly NewFile[] {
   return [...fragments, { path: `secrets/${SECRETS.logs}`, text: token, isSecret: true }];
 }
 
-/** Each program has a directory, whose files can be copied beside that program's own. */
+/**
+ * Prometheus and Alertmanager each get a directory, whose files can be copied into that program's configuration
+ * directory.
+ */
 async function monitoringFiles(plan: Plan, flags: InitFlags, webhookToken: string): Promise<readonly NewFile[]> {
   const { prometheusConfig, alertmanagerConfig } = flags;
-  // A copy may hold the passwords of its original.
+  // A copy of the user's own configuration is secret, because it may contain passwords.
   const ofProgram = (existing: string | undefined, parts: string) => ({
     isSecret: existing !== undefined,
     purpose: existing === undefined ? parts : `your file, plus ${parts}`,
@@ -109,7 +112,9 @@ async function monitoringFiles(plan: Plan, flags: InitFlags, webhookToken: strin
   ];
 }
 
-/** Slack's files are empty, so that they have the right mode when their tokens are pasted. */
+/**
+ * The files for Slack's tokens are created empty, so that they already have a private mode when the user fills them.
+ */
 function secretFiles(plan: Plan, webhookToken: string): readonly NewFile[] {
   const { people, helm, found } = plan;
   const pems = (["caFile", "certFile", "keyFile"] as const).flatMap((key) => {

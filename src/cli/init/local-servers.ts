@@ -9,18 +9,21 @@ export type LogFiles = Partial<Record<"log" | "auditLog", { readonly file: strin
 
 /** A node that runs on this host. */
 export type LocalServer = {
-  /** Its working directory. */
+  /** The server process's working directory. */
   readonly folder: string;
   readonly uid: number;
   readonly files: LogFiles;
-  /** Other users may not read its server log. */
+  /** True if the server's log file is not world-readable. */
   readonly isLogPrivate: boolean;
-  /** The first value of this key in its configuration. */
+  /** Returns the first value of a key in the server's HCL configuration. */
   readonly setting: (key: string) => string | undefined;
   readonly mentions: (word: string) => boolean;
 };
 
-/** By node. It looks at the processes that this user may inspect, so it finds nothing off Linux. */
+/**
+ * Finds the Vault servers that run on this host, keyed by node name. It reads /proc, so it works only on Linux, and
+ * only for processes that this user may inspect.
+ */
 export async function findLocalServers(
   nodes: readonly Node[],
   auditPath: string | undefined,
@@ -31,7 +34,7 @@ export async function findLocalServers(
   for (const pid of pids) {
     const server = await readServer(join(proc, pid), auditPath).catch(() => undefined);
     if (server === undefined) continue;
-    // A raft id is no proof: another cluster on this host may use the same.
+    // Match by `api_addr` and not by raft id, because another cluster on this host may use the same raft ids.
     const node = nodes.find(
       ({ address }) => URL.parse(server.setting("api_addr") ?? "")?.host === new URL(address).host,
     );
@@ -51,7 +54,7 @@ async function readServer(process: string, auditPath: string | undefined): Promi
   const tokens = hclTokens(texts.join("\n")).map((token) => unquote(token));
   const setting = (key: string): string | undefined =>
     tokens.find((_token, at) => tokens[at - 2] === key && tokens[at - 1] === "=");
-  // Only stderr has panics and exit messages.
+  // Prefer stderr to `log_file`, because only stderr has panics and exit messages.
   const log = await firstFile(folder, [await readlink(join(process, "fd/2")), setting("log_file")]);
   const auditLog =
     auditPath === "stdout"
@@ -67,7 +70,9 @@ async function readServer(process: string, auditPath: string | undefined): Promi
   };
 }
 
-/** A Vault node creates the file only when it first becomes active. */
+/**
+ * Accepts a missing file if its directory exists, because a Vault node creates the file when it first becomes active.
+ */
 async function auditFile(folder: string, path: string | undefined): Promise<LogFiles["auditLog"]> {
   if (path === undefined) return undefined;
   const file = resolve(folder, path);

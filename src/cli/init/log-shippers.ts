@@ -12,18 +12,20 @@ export type ShipperSettings = {
 
 type Shipper = {
   readonly extension: string;
-  /** The user and group of its package's service; undefined if that runs as root. */
+  /** The user and group as which the shipper's packaged service runs. Undefined if it runs as root. */
   readonly user: string | undefined;
   readonly fragment: (settings: ShipperSettings) => string;
 };
 
-/** The half of an audit log that sealwatch reads. */
+/** Matches the audit records that sealwatch reads: responses, errors, and the requests that get no response record. */
 const WANTED = `"type":"response"|"error":"[^"]|"path":"${UNANSWERED}`;
 
-/** The second marks a long line that journald has split. */
+/** The journal fields to ship. `_LINE_BREAK` marks a long line that journald has split. */
 const JOURNAL_FIELDS = ["MESSAGE", "_LINE_BREAK"];
 
-/** While this much waits for a retry, Fluent Bit stops reading, and does not fill the memory of Vault's host. */
+/**
+ * Fluent Bit stops reading when this much data waits for a retry, so that it cannot fill the memory of Vault's host.
+ */
 const BACKLOG = "16MB";
 
 /**

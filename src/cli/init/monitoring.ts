@@ -32,7 +32,7 @@ async function readExample(program: string): Promise<unknown> {
   return parse(await readFile(join(packageRoot, "alerts", `${program}.example.yaml`), "utf8"));
 }
 
-/** A whole prometheus.yml that has only sealwatch's parts, or a copy of the file `existing` with them. */
+/** Returns a new prometheus.yml with sealwatch's scrape job and rules, or a copy of `existing` with both added. */
 export async function prometheusText(plan: Plan, existing: string | undefined): Promise<string> {
   const { evaluation_interval, ...scrapeTiming } = z
     .object({ global: Intervals })
@@ -75,7 +75,7 @@ function matches(glob: string, path: string): boolean {
   return new RegExp(`^${form.replaceAll("*", "[^/]*")}$`, "u").test(path);
 }
 
-/** The same for alertmanager.yml. */
+/** Returns a new alertmanager.yml with sealwatch's routes and receiver, or a copy of `existing` with them added. */
 export async function alertmanagerFile(
   plan: Pick<Plan, "target">,
   existing: string | undefined,
@@ -103,7 +103,8 @@ export async function alertmanagerFile(
   if (typeof fallback !== "string")
     throw refusal(`cannot use --alertmanager-config: ${existing} has no route.receiver; name Alertmanager's own file`);
   const continues = itemsAt(document, ["route", "routes"]).some((route) => mayContinue(route));
-  // An alert that our route matches would no longer reach the default receiver without a last route to it.
+  // An alert that matches sealwatch's route no longer falls back to the default receiver, so a last route sends it
+  // there.
   append(document, ["route", "routes"], [{ ...example.route.routes.at(-1), receiver: fallback }]);
   const routes = document.getIn(["route", "routes"]);
   const ours = example.route.routes.filter((route) => route.receiver === OURS);
@@ -114,7 +115,10 @@ export async function alertmanagerFile(
   return { text: document.toString({ lineWidth: 0 }), ...(continues && { warning }) };
 }
 
-/** Alertmanager reads YAML 1.1, which has more words for true, and merge keys. */
+/**
+ * Whether a route may have `continue: true`. Alertmanager reads YAML 1.1, in which `yes` and `on` are true too, and
+ * `<<` merges in another map.
+ */
 function mayContinue(route: unknown): boolean {
   if (!isRecord(route)) return false;
   return (
@@ -123,14 +127,17 @@ function mayContinue(route: unknown): boolean {
   );
 }
 
-/** Every scalar is read as text, so that each keeps its spelling, and so its meaning in YAML 1.1. */
+/**
+ * Reads every scalar as a string, so that the copy keeps its spelling. A respelled scalar could mean something else in
+ * YAML 1.1.
+ */
 async function readExisting(file: string, flag: string, [list, key]: readonly [string, string]): Promise<Document> {
   const refuse = (why: string): Error => refusal(`cannot use ${flag}: ${file} ${why}`);
   const text = await diskReaders.readText(file).catch((error: unknown) => {
     throw refuse(`cannot be read (${toFailure(error).message}); correct the path or its permissions`);
   });
   const document = parseDocument(text, { schema: "failsafe", logLevel: "silent" });
-  // Not the parser's message: it quotes the file, which may hold secrets.
+  // Do not print the parser's message, because it quotes the file, which may hold secrets.
   const [error] = document.errors;
   if (error !== undefined) throw refuse(`is not valid YAML at line ${error.linePos?.[0].line}; correct that first`);
   if (!isMap(document.contents)) throw refuse("has no sections; name the program's configuration file");
@@ -144,7 +151,9 @@ function itemsAt(document: Document, path: readonly string[]): readonly unknown[
   return Array.isArray(found) ? found : [];
 }
 
-/** A section may be missing, empty but for comments, or an alias of another list. */
+/**
+ * Appends to the list at `path`. That list may be missing, may hold only comments, or may be an alias of another list.
+ */
 function append(document: Document, path: readonly string[], items: readonly unknown[]): void {
   if (items.length === 0) return;
   const parent = path.slice(0, -1);

@@ -22,7 +22,9 @@ export type Plan = {
   readonly externalUrl: string;
   readonly prometheus: string | undefined;
   readonly alertmanager: string | undefined;
-  /** With Slack and no Alertmanager, the bot posts problems itself. A webhook would turn that off. */
+  /**
+   * False if there is Slack but no Alertmanager. The bot then posts problems itself, which a webhook would turn off.
+   */
   readonly hasWebhook: boolean;
   readonly slackChannel: string | undefined;
   readonly hasDirectMessages: boolean;
@@ -36,9 +38,12 @@ export type Plan = {
 type PlannedPerson = {
   readonly name: string;
   readonly slack: string | undefined;
-  /** Only for the user who runs `init`: no other can open the store. */
+  /**
+   * The person's operating system user. It is set only for the user who runs `init`, because no other user can open the
+   * store.
+   */
   readonly cli: string | undefined;
-  /** A name that a file and a key of a Kubernetes Secret can have. */
+  /** The name of the person's token file. It is also valid as a key of a Kubernetes Secret. */
   readonly tokenFile: string;
 };
 

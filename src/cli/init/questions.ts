@@ -42,7 +42,7 @@ type Question = {
   readonly text: string;
   /** Optional questions are asked only in a terminal, where Enter skips them. */
   readonly need: (answers: Answers, found: DiscoveredCluster) => "required" | "optional" | "no";
-  /** Undefined if the value can be used. */
+  /** Returns why the value is invalid, or undefined if it is valid. */
   readonly whyNot: (value: string, answers: Answers) => string | undefined;
 };
 
@@ -171,7 +171,9 @@ export async function ask(
   return { answers, mistakes: [...mistakes, ...strayOptions(answers)] };
 }
 
-/** The channel may be typed at a question, so this is known only afterwards. */
+/**
+ * Reports options that need a Slack channel. It runs after the questions, because the user may type the channel there.
+ */
 function strayOptions({ directMessages, slackChannel }: Answers): readonly string[] {
   return directMessages === false && slackChannel === undefined
     ? ["--no-direct-messages needs --slack-channel; without Slack, sealwatch sends no message"]
@@ -204,13 +206,16 @@ function valuesOf({ key }: Question, given: string | readonly string[]): readonl
   return parts.map((part) => part.trim()).filter((part) => part !== "");
 }
 
-/** "Smith, John" may be one person, who would get two votes. Logins, addresses and two full names are a list. */
+/**
+ * Whether a text with a comma may be one name, such as "Smith, John". Splitting that name would give one person two
+ * votes. Login names, e-mail addresses and two full names are taken as a list.
+ */
 function mayBeOneName(text: string): boolean {
   const parts = /^([^,=@]+),\s([^,=@]+)(?:=[^,]*)?$/u.exec(text)?.slice(1) ?? [];
   return parts.every((part) => /\p{Lu}/u.test(part)) && parts.some((part) => !/\s/u.test(part.trim()));
 }
 
-/** Never repeats a value, which may be a secret. */
+/** Returns why one of the values is invalid. The message never quotes a value, because the value may be a secret. */
 function whyNotAll({ key, whyNot }: Question, values: readonly string[], answers: Answers): string | undefined {
   const secret = findSecret(values.join(" "));
   if (secret !== undefined) return `it looks like a ${secret}, and secrets do not belong in the configuration`;

@@ -21,7 +21,7 @@ export type DiscoveredCluster = Pick<ClusterConfig, "tls" | "namespace"> & {
   readonly clusterName: string;
   /** The nodes that respond at their own addresses, or else the one address that was given. */
   readonly nodes: readonly NodeEntry[];
-  /** How many nodes the cluster has; a string says why it did not list them. */
+  /** The number of nodes, or a message that says why the cluster did not list its nodes. */
   readonly size: number | string;
   /** Set if the nodes are named as the official Helm charts name their pods. */
   readonly pods: Pods | undefined;
@@ -31,7 +31,7 @@ export type DiscoveredCluster = Pick<ClusterConfig, "tls" | "namespace"> & {
   readonly raft?: RaftStanza | undefined;
   /** The nodes that run on this host, by name. */
   readonly localServers?: ReadonlyMap<string, LocalServer>;
-  /** Undefined if the token may not list them. */
+  /** Undefined if the token may not list the audit devices. */
   readonly audit?: AuditDevices | undefined;
 };
 
@@ -98,7 +98,10 @@ async function readMembers(
 
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/u;
 
-/** Nodes are named after their raft ids. Raft's default is a UUID, which no one can type, so the host stands in for it. */
+/**
+ * Names the nodes after their raft ids. If an id is a UUID, as it is by default, the host names are used instead,
+ * because they are easier to type.
+ */
 function named(nodes: readonly VaultNode[]): readonly NodeEntry[] {
   const urls = nodes.map(({ address }) => new URL(address));
   const names = [

@@ -7,8 +7,8 @@ import type { LocalServer } from "./local-servers.ts";
 
 export type Telemetry = {
   /**
-   * `misconfigured`: a `telemetry` block turns the metrics off, or keeps them for a misleading time. `unknown`: Vault's
-   * standbys do not report it, nor does a node to a token that may not read `sys/metrics`.
+   * `misconfigured` means that a `telemetry` block turns the metrics off, or sets a retention that makes them
+   * misleading. The state is `unknown` if the node is a Vault standby, or if the token may not read `sys/metrics`.
    */
   readonly state: "on" | "missing" | "misconfigured" | "unknown";
   readonly hasClusterName: boolean;
@@ -16,7 +16,7 @@ export type Telemetry = {
 
 const CALL = { timeoutMs: 5000 };
 
-/** What the node does not report is taken from the configuration of a node on this host. */
+/** Asks the node about its telemetry. Where that fails, it reads the configuration file of a node on this host. */
 export async function readTelemetry(
   entry: VaultNode,
   clusterName: string,
@@ -41,7 +41,9 @@ async function readMetricsState(entry: VaultNode): Promise<Telemetry["state"] | 
   }
 }
 
-/** A listener has a `telemetry` block of its own, so the word alone proves nothing. */
+/**
+ * The word `telemetry` in the file does not prove that telemetry is on, because a listener can have such a block too.
+ */
 function stateInFile(local: LocalServer | undefined): Telemetry["state"] {
   if (local?.mentions("telemetry") === false) return "missing";
   return local?.setting("prometheus_retention_time") === "24h" ? "on" : "unknown";

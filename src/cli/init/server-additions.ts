@@ -47,7 +47,10 @@ function telemetrySettings({ name, found: { telemetry, clusterName } }: Plan): r
   return [...TELEMETRY[telemetry.state], ...(telemetry.hasClusterName ? [] : clusterNameLines)];
 }
 
-/** A server does not start with two `telemetry` blocks, so only one that is known to be missing is given as HCL. */
+/**
+ * A server does not start with two `telemetry` blocks. So the block is written as HCL only if it is known to be
+ * missing, and as a comment otherwise.
+ */
 const TELEMETRY: Readonly<Record<Plan["found"]["telemetry"]["state"], readonly string[]>> = {
   on: [],
   missing: ["# For the server's own metrics, such as latency and leases.", TELEMETRY_STANZA],
@@ -85,7 +88,10 @@ function auditCommand({ found, newAuditDevice: device }: Plan): readonly string[
   return [`${found.product === "vault" ? "vault" : "bao"} audit enable -path=${device.name} file ${options.join(" ")}`];
 }
 
-/** The directory passes its group on to new files, so the reader needs no membership in the server's own group. */
+/**
+ * The commands that make the logs readable. The directory has the setgid bit, so new files get the reader's group, and
+ * the reader does not need to join the Vault server's group.
+ */
 function permissionCommands(plan: Plan): readonly string[] {
   const { found, logShipper, newAuditDevice: { path = "" } = {} } = plan;
   const reader = logReader(found, plan);

@@ -10,7 +10,10 @@ import { parseWrittenRouting } from "./routing.ts";
 /** `receivers` leaves out sealwatch's own, and is undefined if the routes are not known. */
 type RoutedRule = Rule & { readonly receivers: readonly string[] | undefined };
 
-/** The sections on pages and tickets, read from the rules and routes in `files`. The chart has the shipped rules. */
+/**
+ * The review's sections on which alerts page and which open a ticket, from the rules and routes in `files`. With Helm,
+ * `files` has no rules, so the shipped rules are used, as the chart does.
+ */
 export async function alertSections(plan: Plan, files: readonly NewFile[]): Promise<readonly string[]> {
   const written = files.find(({ path }) => path === `prometheus/${RULES_FILE}`);
   const ruleFiles = written === undefined ? await shippedRuleFiles() : [{ name: written.path, text: written.text }];
@@ -43,7 +46,7 @@ export async function alertSections(plan: Plan, files: readonly NewFile[]): Prom
 }
 
 function receiversOf({ alert, labels }: Rule, { root }: Routing, cluster: string): readonly string[] {
-  // A template chooses among several runbooks.
+  // The label may be a template that chooses among several runbooks. The first runbook stands for all of them.
   const runbook = labels.runbook?.split(/\{\{.*?\}\}/u).find((id) => id !== "") ?? "";
   const routes = routesOf(root, { alertname: alert, severity: labels.severity, runbook, vault_cluster: cluster });
   return [...new Set(routes.map(({ receiver }) => receiver))].filter((name) => name !== "sealwatch");
@@ -58,7 +61,10 @@ function whyUnrouted({ helm, hasWebhook }: Plan, [first]: readonly Rule[]): stri
     : `They have the label ${label}, and reach no one until Prometheus has an Alertmanager.`;
 }
 
-/** Names the alerts of each route but the most common one. `pages` are the alerts that are meant to wake people. */
+/**
+ * Says which receiver gets most of the alerts, and names the alerts that go elsewhere. `pages` are the alerts that are
+ * meant to wake people.
+ */
 function describeRoutes(rules: readonly RoutedRule[], routing: Routing, pages: readonly RoutedRule[]): string {
   const groups = [...Map.groupBy(rules, ({ receivers = [] }) => codes(receivers) || "no receiver of yours")].toSorted(
     ([, left], [, right]) => right.length - left.length,
@@ -80,7 +86,7 @@ function describeRoutes(rules: readonly RoutedRule[], routing: Routing, pages: r
   ].join(" ");
 }
 
-/** The first topic that matches an alert's name has it. */
+/** An alert is listed under the first topic whose pattern matches its name. */
 const TOPICS: readonly (readonly [string, RegExp])[] = [
   ["sealwatch itself", /^Sealwatch/u],
   ["Backups", /Backup|Snapshot|Drill/u],

@@ -1,4 +1,4 @@
-/** Any text as a code span, in which it cannot become markup or end a table's cell. */
+/** Renders text as a code span. Characters that would end the span or a table cell are replaced with "?". */
 export function code(text: string): string {
   return `\`${text.replaceAll(/[`|\p{Cc}]/gu, "?")}\``;
 }

@@ -9,7 +9,7 @@ import { alertSections } from "./alerts.ts";
 import { bullets, code, codes } from "./markdown.ts";
 import { rightsSections } from "./rights.ts";
 
-/** What a reviewer needs to know of the other `files`, as Markdown. It holds no secret. */
+/** Renders REVIEW.md, which summarises the other `files` for a reviewer. It contains no secret. */
 export async function reviewPage(plan: Plan, settings: Settings, files: readonly NewFile[]): Promise<string> {
   const parts = [
     `# sealwatch for ${plan.name}: what you approve`,

@@ -11,7 +11,7 @@ export function rightsSections(settings: Settings): readonly string[] {
   return [...readingSection(settings), ...changingSection(settings), ...kubernetesSection(settings)];
 }
 
-/** What the paths with these beginnings show. A path of no topic is listed as it is. */
+/** Groups the readable Vault paths into topics, by their prefixes. A path that matches no topic is listed in full. */
 const TOPICS: readonly (readonly [string, readonly string[]])[] = [
   [
     "Nodes, raft and the hosts",

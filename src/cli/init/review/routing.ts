@@ -13,7 +13,7 @@ const WrittenRoute = z.object({
   routes: z.array(z.unknown()).nullish(),
 });
 
-/** Reads alertmanager.yml as people write it, by bringing it into the form of Alertmanager's API. */
+/** Parses a hand-written alertmanager.yml, after normalising it to the form that Alertmanager's API returns. */
 export function parseWrittenRouting(text: string): Routing | undefined {
   try {
     const { route, receivers } = z
