@@ -6,7 +6,10 @@ const ESCAPE = "\u001B";
 /** A word as `shellWord` writes it, or `name=value`. */
 const WORD = String.raw`(?:[\w.:@%+/=-]|'[^'\n]*'|\\')+`;
 
-/** A whole command: as code, or at the end of a line. "sealwatch runs the program." is prose. */
+/**
+ * Matches a sealwatch command that is formatted as code, or that ends a line. It does not match a sentence such as
+ * "sealwatch runs the program."
+ */
 const COMMAND = new RegExp(
   String.raw`(?<=\x60|${ESCAPE}\[36m)sealwatch(?: ${WORD})+(?=\x60|${ESCAPE})|(?<=^ *(?:\$ )?|: )sealwatch(?: ${WORD})+(?<![.:])$`,
   "gmu",

@@ -6,10 +6,13 @@ import { openTerminalApi } from "./terminal-api.ts";
 
 const Names = z.object({ usable: z.array(z.string()), leftOut: z.array(z.string()) });
 
-/** An empty list would pass for "nothing is wrong". */
+/** An empty list of reports is refused, because it would be read as "nothing is wrong". */
 const Found = z.array(z.looseObject({})).min(1);
 
-/** A poll is repeated if a node hangs, and `expiry` may read every secret's metadata. */
+/**
+ * These timeouts are long because the server repeats a poll if a node hangs, and `expiry` may read every secret's
+ * metadata.
+ */
 const TIMEOUTS_MS: Readonly<Record<ReportKind, number>> = {
   status: 30_000,
   changes: 30_000,

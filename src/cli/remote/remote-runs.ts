@@ -65,13 +65,15 @@ export function openRemoteRuns(terminal: RemoteTerminal): RunAccess {
   };
 }
 
-/** A failure needs no report: an older server lacks the route, and `pollRuns` reports one that is away. */
+/**
+ * Failed requests are ignored here. An older server lacks these routes, and `pollRuns` reports an unreachable server.
+ */
 function clusterAccess(api: ServerApi): ClusterAccess {
   return {
     nextAction: async (name, signal) =>
       await abortable(api.get<NextAction>(`clusters/${encodeURIComponent(name)}/next`), signal).catch(() => undefined),
     logQuotes: async (name, topics, signal) => {
-      // Any one of a failure's topics finds it, and a URL's length is limited.
+      // Send at most 50 topics, because a URL's length is limited. One topic is enough to find a failure's log lines.
       const path = `clusters/${encodeURIComponent(name)}/quotes?topics=${encodeURIComponent(topics.slice(0, 50).join(","))}`;
       return await abortable(api.get<LogQuote[]>(path), signal).catch(() => undefined);
     },
@@ -79,7 +81,9 @@ function clusterAccess(api: ServerApi): ClusterAccess {
   };
 }
 
-/** An older server has no such route. If the token is the reason, the next request says so. */
+/**
+ * Ignores a refusal, because an older server lacks the route. If the token was refused, the next request reports that.
+ */
 function ignoreRefusal(error: unknown): undefined {
   if (toFailure(error).reason !== "denied") throw error;
 }
@@ -103,7 +107,9 @@ type PollOptions = {
   readonly listener: (runId: string) => void;
 };
 
-/** Reports when the server stops responding, because a quiet terminal would look like a quiet run. */
+/**
+ * Polls the followed runs. It reports when the server stops responding, or the user would think that the run is idle.
+ */
 async function pollRuns({ api, io, known, listener }: PollOptions, signal: AbortSignal): Promise<void> {
   const renewAll = async (): Promise<void> => {
     for (const runId of known.keys()) if (await refreshRun(api, known, runId)) listener(runId);

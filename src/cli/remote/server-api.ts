@@ -7,12 +7,18 @@ import { createServiceClient, type RequestFailure } from "../../lib/wire/service
 import { isProtectedAddress } from "../../people/access/sources.ts";
 import type { Env } from "../settings.ts";
 
-/** A running sealwatch's `/api`. All calls throw `FailureError`. `get` and `post` give undefined for "not there" or "unchanged". */
+/**
+ * A client for the `/api` of a sealwatch server. Each method throws `FailureError` when it fails. `get` and `post`
+ * return undefined if the run or incident does not exist, or has not changed.
+ */
 export type ServerApi = {
   readonly get: <T>(path: string) => Promise<T | undefined>;
-  /** Never repeated: the server may have taken a request whose response was lost. */
+  /** Never retries, because the server may have executed a request whose response was lost. */
   readonly post: <T>(path: string, body: object) => Promise<T | undefined>;
-  /** For a response that decides an exit code: anything but `schema` is a failure. With a body, it is a `post`. */
+  /**
+   * Throws unless the response matches `schema`. Use it when the response decides an exit code. It sends a POST if
+   * there is a body, and otherwise a GET.
+   */
   readonly call: <T>(path: string, schema: z.ZodType<T>, options: CallOptions) => Promise<T>;
 };
 
@@ -34,7 +40,10 @@ const TLS_ADVICE = {
   "client-certificate": "use an address that asks for none",
 };
 
-/** The address without a slash at its end. Throws `FailureError` for one over which a token could be overheard. */
+/**
+ * Returns the server's URL without a trailing slash. Throws `FailureError` unless the URL is https or on loopback,
+ * because the token would travel unencrypted.
+ */
 export function serverUrl(given: string): string {
   const url = URL.parse(given.includes("://") ? given : `https://${given}`);
   if (url !== null && isProtectedAddress(url.href)) return `${url.origin}${url.pathname}`.replace(/\/+$/u, "");
@@ -90,7 +99,7 @@ export function openServerApi(server: string, env: Env, readToken?: () => Promis
 
 const Refusal = z.object({ error: z.string(), code: z.string().optional() });
 
-/** 409 is the engine's refusal, which is a response like any other. */
+/** Parses a response. Status 409 means that the run engine refused the request, and its body is returned as for 200. */
 function read({ statusCode, text }: WireResponse, server: string, unclear = ""): unknown {
   if (statusCode === 204) return undefined;
   const json = parseJson(text);

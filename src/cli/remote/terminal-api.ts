@@ -3,7 +3,7 @@ import type { RemoteTerminal } from "../run/run-access.ts";
 import { savedSignIn } from "./saved-sign-in.ts";
 import { openServerApi, serverUrl, type ServerApi } from "./server-api.ts";
 
-/** The API of the terminal's server, with the token of its file, or else that of `sealwatch login`. */
+/** Opens the server's API with the token in `--id-token-file`, or else with the token that `sealwatch login` saved. */
 export function openTerminalApi({ env, idTokenFile, ...terminal }: RemoteTerminal): ServerApi {
   const server = serverUrl(terminal.server);
   const token =
