@@ -43,7 +43,9 @@ export async function openLocalReports<Kind extends ReportKind>(
   };
 }
 
-/** A list must not make the canaries log in, nor read the secrets' metadata. */
+/**
+ * Turns off the canary logins and the reads of secrets' metadata in a poll. Only `status` should cause those requests.
+ */
 function withoutClientChecks({ clients, ...rest }: ClusterConfig): ClusterConfig {
   return { ...rest, clients: clients && { ...clients, canaries: [], secrets: [] } };
 }

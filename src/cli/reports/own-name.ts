@@ -1,6 +1,6 @@
 /*
- * Without a configuration, the cluster is `default`: in JSON, in runs and in the store, where scripts rely on it.
- * A report for people calls it by its `cluster_name`.
+ * Without a configuration, the cluster is named `default` in JSON, in runs and in the store, and scripts rely on that
+ * name. Reports for people use Vault's `cluster_name` instead.
  */
 import { openClusters } from "../../app/clusters.ts";
 import { IMPLICIT_CLUSTER } from "../../config/environment.ts";
@@ -10,19 +10,22 @@ import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import type { Env } from "../settings.ts";
 
-/** A node that hangs delays the report by this much. */
+/** The timeout for reading `cluster_name`. A node that hangs delays the report by this much. */
 const TIMEOUT_MS = 1500;
 
 type Asked = { readonly cluster: string | undefined; readonly json: boolean };
 
-/** A cluster that is asked for by name has that name, also in JSON. */
+/**
+ * Renames the `default` cluster to its `cluster_name`. JSON keeps `default`, unless the user asked for the cluster by
+ * another name.
+ */
 export async function withOwnName(config: Config, { cluster, json }: Asked, env: Env): Promise<Config> {
   if (config.isImplicit !== true || cluster === IMPLICIT_CLUSTER || (json && cluster === undefined)) return config;
   const name = await readOwnName(config, env);
   return name === undefined ? config : { ...config, clusters: config.clusters.map((each) => ({ ...each, name })) };
 }
 
-/** A sealed node reports no name. */
+/** Reads Vault's `cluster_name`. Returns undefined for a sealed node, which reports no name. */
 async function readOwnName({ clusters: configured }: Config, env: Env): Promise<string | undefined> {
   const identityMemory = { load: () => undefined, save: () => {} };
   const clusters = openClusters(configured, { env, identityMemory, logger: silentLogger });
@@ -34,7 +37,10 @@ async function readOwnName({ clusters: configured }: Config, env: Env): Promise<
   }
 }
 
-/** `sealwatch run` does not know the cluster's own name, and takes the only cluster by itself. */
+/**
+ * Removes `cluster=` from the suggested `sealwatch run` command. Without a configuration, that command does not accept
+ * Vault's `cluster_name`, and it selects the only cluster by itself.
+ */
 export function withoutClusterInput(view: ClusterStatusView): ClusterStatusView {
   const { next } = view;
   if (!next?.runbook) return view;

@@ -3,15 +3,17 @@ import type { ClusterNames } from "../../lib/cluster-names.ts";
 
 export type ReportRequest<Kind extends ReportKind> = {
   readonly kind: Kind;
-  /** Undefined means all. */
+  /** Undefined selects all clusters. */
   readonly cluster: string | undefined;
   readonly json: boolean;
   readonly query?: string;
-  /** Does not log in with `clusters[].auth`. A server is always logged in. */
+  /**
+   * Skips the login with `clusters[].auth`. It has no effect with `--server`, because the server is already logged in.
+   */
   readonly skipsLogin?: boolean;
 };
 
-/** The clusters, whether they are read from here or by a server. */
+/** Reads reports on the clusters, either directly from this machine or through a sealwatch server. */
 export type ReportSource<Kind extends ReportKind> = {
   readonly names: ClusterNames;
   /** One report for each requested cluster. Only a server's source throws `FailureError`. */

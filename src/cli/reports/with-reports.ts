@@ -4,7 +4,7 @@ import { EXIT } from "../io.ts";
 import type { AnyTerminal } from "../options.ts";
 import type { ReportRequest, ReportSource } from "./report-source.ts";
 
-/** Returns the exit code. `print` says whether all is well with the clusters that it has read. */
+/** Returns the exit code. `print` reads and prints the reports, and returns false if they should give exit code 1. */
 export async function withReports<Kind extends ReportKind>(
   terminal: AnyTerminal,
   request: ReportRequest<Kind>,
