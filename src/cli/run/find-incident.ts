@@ -10,6 +10,6 @@ export async function findIncident(
   const listed = openFirst(await incidents.list()).find(({ id, cluster }) =>
     [id, cluster].some((each) => each.toLowerCase() === name.toLowerCase()),
   );
-  // In a URL, anything without a letter or digit could be a path.
+  // A name without a letter or digit, such as "..", could change the path of the request's URL.
   return /\w/u.test(name) ? await incidents.get(listed?.id ?? name) : undefined;
 }

@@ -104,7 +104,7 @@ async function print(
   const findRunbook = (id: string) => printed.runbooks.get(id);
   const rendered = renderRun(run, printed.keys, io.styled, { details, blocker, findRunbook, next });
   const stateKeys = rendered.filter(({ isState }) => isState).map(({ key }) => key);
-  // A state that another has replaced is printed again when it returns.
+  // Forget the lines of an earlier state, so that they are printed again if the run returns to that state.
   if (stateKeys.length > 0) {
     for (const key of printed.stateKeys) if (!stateKeys.includes(key)) printed.keys.delete(key);
     printed.stateKeys = stateKeys;

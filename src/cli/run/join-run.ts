@@ -5,7 +5,10 @@ import type { RunAccess } from "./run-access.ts";
 
 type Prompt = { readonly io: Io; readonly signal: AbortSignal };
 
-/** Gives the run to follow. If one is open, a person chooses; a script starts another, and is told on stderr. */
+/**
+ * Starts a run. If an open run already does the same work, a person chooses between joining it and starting another. A
+ * script always starts another run, and gets a warning on stderr.
+ */
 export async function startOrJoin(access: RunAccess, request: StartRequest, prompt: Prompt): Promise<RunResponse> {
   const { io } = prompt;
   const response = await access.runs.start({ ...request, ...(io.interactive && { unlessOpen: true }) });
@@ -27,7 +30,10 @@ export async function startOrJoin(access: RunAccess, request: StartRequest, prom
 
 type SentRequest = { readonly request: RunRequest; readonly result: RunResponse };
 
-/** Asks first if the new person in charge is needed as an approver. Undefined if the user then sends nothing. */
+/**
+ * Puts a person in charge. If that person is needed as an approver, it first warns the user and offers a choice.
+ * Returns undefined if the user cancels.
+ */
 export async function assignOrJoin(
   request: RunRequest & { readonly type: "assign" },
   submit: (request: RunRequest) => Promise<RunResponse>,
@@ -58,7 +64,7 @@ async function askChoice<T extends string>({ io, signal }: Prompt, preset: T, ot
   }
 }
 
-/** On stderr, because scripts read the stdout of `take-over`. */
+/** Prints the run's summary on stderr, because scripts read the stdout of `take-over`. */
 export async function printCatchUp(io: Io, { runs, catchUp }: RunAccess, runId: string): Promise<void> {
   const run = (await runs.get(runId))?.run;
   for (const { label, text, quote } of run?.status === "open" ? await catchUp(run) : [])

@@ -7,7 +7,7 @@ import type { RunChoice } from "../../runs/engine/view.ts";
 import { exitLabels, labelledChoices } from "../../runs/screen/exits.ts";
 import { answerOptions } from "../../runs/screen/request.ts";
 
-/** An empty `value` is asked for next. */
+/** A parsed line from the prompt. If `value` is empty, the user is asked for the value next. */
 type Reply =
   | { readonly choice: RunChoice; readonly reason?: string | undefined }
   | { readonly value: string }
@@ -26,12 +26,18 @@ export function promptFor(run: OpenRun, choices: readonly RunChoice[]): string {
   return `  ${[...labels, ...(changeableAnswer(run) === undefined ? [] : ["back"]), "abort"].join(" / ")} ? `;
 }
 
-/** At a decision, and at a task that ends by itself, "done" or "skip" would not say what the person means. */
+/**
+ * Whether the prompt offers the step's own button labels instead of "done" and "skip". Those two words would be
+ * ambiguous at a decision, and at a task that ends by itself.
+ */
 function namesLabels(run: OpenRun, choices: readonly RunChoice[]): boolean {
   return run.phase.name === "manual" && (exitLabels(run).isDecision || !choices.includes("confirm-manual"));
 }
 
-/** Parses a typed line. A keyword of the prompt wins over an answer that is spelt alike; `answer skip` gives that answer. */
+/**
+ * Parses a typed line. A keyword such as `skip` is never taken as the answer to a question. To answer with that word,
+ * the user types `answer skip`.
+ */
 export function readReply(typed: string, run: OpenRun, choices: readonly RunChoice[]): Reply | undefined {
   const word = unquote(typed).toLowerCase();
   const choice = [...choices, "abort" as const].find((each) => each === word && each !== "answer");
@@ -75,18 +81,21 @@ function readAnswer(typed: string, run: OpenRun): Reply | undefined {
   return takesText(run) && looksLikeKeyword(word) ? undefined : { value: typed };
 }
 
-/** Whether the run's question takes text, for which any mistyped keyword could pass. */
+/** Whether the run's question takes free text. A mistyped keyword could then be mistaken for the answer. */
 export function takesText({ phase }: OpenRun): boolean {
   return phase.name === "asking" && (phase.answer.type === "string" || phase.answer.type === "node");
 }
 
-/** The keywords of this and other prompts. */
+/** Words that people type as commands, at this prompt or from habit of other programs. */
 const KEYWORDS: readonly string[] = ["abort", "skip", "back", "answer", "cancel", "quit", "exit", "help", "retry"];
 
-/** Alone, these words reply to some other question. */
+/** If one of these words is the whole line, it was probably meant for another question. */
 const REPLIES: ReadonlySet<string> = new Set([...DONE, "n", "no", "ok", "q", "stop", ""]);
 
-/** SAFETY: such text is an answer only after the word `answer`. It includes "abort wrong cluster" and a pasted command. */
+/**
+ * Whether the text looks like a command, such as "abort wrong cluster" or a pasted sealwatch command. SAFETY: such text
+ * counts as an answer only after the word `answer`.
+ */
 function looksLikeKeyword(text: string): boolean {
   const [first = "", ...rest] = text.split(/\s+/u).map((word) => word.replace(/^[^\p{L}\p{N}]+|[^\p{L}\p{N}]+$/gu, ""));
   if (rest.length > 0) return ["abort", "skip", "sealwatch"].includes(first) || isTypo(first, "abort");

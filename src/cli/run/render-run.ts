@@ -94,7 +94,10 @@ export function renderRun(
   ];
 }
 
-/** Below a later step, a note such as "the token of this call was revoked" would seem to be about that step. */
+/**
+ * Returns the first step that began after the note, so that the note is printed above that step. Printed below it, a
+ * note such as "the token of this call was revoked" would seem to be about the wrong step.
+ */
 function stepAfter({ at }: Note, steps: readonly StepRecord[]): StepRecord | undefined {
   const during = steps.findLastIndex(({ startedAt }) => startedAt !== undefined && startedAt < at);
   return during === -1 ? undefined : steps[during + 1];
@@ -119,7 +122,7 @@ function heading(run: AnyRun, blocker: Blocker | undefined): readonly RunLine[] 
     .map((text) => ({ key: `heading:${text}`, lines: [`  ${cleanText(text)}`] }));
 }
 
-/** Printed once in each phase in which the run waits, and at its end. */
+/** The progress line with the run's phases. It is printed once in each phase in which the run waits, and at the end. */
 function phaseLines(run: AnyRun): readonly RunLine[] {
   if (run.status === "open" && viewRun(run).state !== "waiting" && run.phase.name !== "waiting") return [];
   const phases = phasesOf(run)
@@ -210,7 +213,10 @@ function renderGate(record: GateRecord, run: AnyRun, render: RenderText): readon
   ];
 }
 
-/** A block whose beginning is on the screen ends below the steps inside it. */
+/**
+ * The steps that are still to be printed. If a block was already printed as running, its result comes after the steps
+ * inside it.
+ */
 function unprintedSteps(steps: readonly StepRecord[], printed: ReadonlySet<string>): readonly StepRecord[] {
   const hasEnded = (block: StepRecord): boolean => printed.has(stepKey({ ...block, status: "running" }));
   const ordered: StepRecord[] = [];

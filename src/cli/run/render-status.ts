@@ -112,7 +112,7 @@ function manualLines(run: OpenRun, phase: ManualPhase, render: RenderText): read
   return [{ key: `prompt:${view.prompt}`, lines }, ...progressLines(run, step, render)];
 }
 
-/** Each label of a button, with the command that does the same. */
+/** Lists the step's button labels, each with the terminal command that has the same effect. */
 function labelledLines(run: OpenRun, step: string, render: RenderText): readonly string[] {
   const view = viewRun(run);
   const { consequence = "" } = exitLabels(run);
@@ -153,13 +153,16 @@ function attemptsOf(run: OpenRun, step: string): number {
   return run.steps.find(({ id }) => id === step)?.attempts ?? 0;
 }
 
-/** The bar keeps a program's lines from passing for sealwatch's own. */
+/** Prefixes each line of an external program's output with a bar, so that it is not mistaken for sealwatch's own. */
 export function printedLines(printed: ProgramOutputView | undefined, indent: string): readonly string[] {
   if (printed === undefined) return [];
   return [`${indent}${printed.caption}`, ...printed.text.split("\n").map((line) => `${indent}│ ${line}`.trimEnd())];
 }
 
-/** While a person is to run the approved command, no other command is shown beside it. */
+/**
+ * The commands for the run's choices. They are hidden while a person has to run the approved command by hand, so that
+ * only that command is on the screen.
+ */
 function exitLines(run: OpenRun): readonly string[] {
   return isByHand(run) && openFallback(run)?.instruction?.isExpired !== true ? [] : nextActionLines(run);
 }

@@ -22,9 +22,11 @@ export type RemoteTerminal = {
 };
 
 export type ClusterAccess = {
-  /** As `status` shows it. Undefined if nothing is wrong, or the cluster cannot be read. Never throws. */
+  /**
+   * The next action, as `status` shows it. Undefined if nothing is wrong, or the cluster cannot be read. Never throws.
+   */
   readonly nextAction: (cluster: string, signal: AbortSignal) => Promise<NextAction | undefined>;
-  /** For a run with these topics. Undefined if the cluster cannot be read. Never throws. */
+  /** The log lines that match a run's topics. Undefined if the cluster cannot be read. Never throws. */
   readonly logQuotes: (
     cluster: string,
     topics: readonly string[],
@@ -33,23 +35,23 @@ export type ClusterAccess = {
   readonly mayHaveLogs: (cluster: string) => boolean;
 };
 
-/** The runs and the user, whether the store is here or behind a server. */
+/** Access to the runs and to the current user, either through the local store or through a sealwatch server. */
 export type RunAccess = {
   readonly runs: Pick<RunService, "get" | "summaries" | "start" | "request" | "subscribe">;
   readonly clusters: ClusterAccess;
   /** The user with their current role. Throws `FailureError` if their token is not valid. */
   readonly who: () => Promise<Actor>;
-  /** Undefined if the server is too old to provide it. */
+  /** The runbooks and clusters to choose from. Undefined if the server is too old to list them. */
   readonly offer: () => Promise<AvailableRunbooks | undefined>;
-  /** Lets this process execute runs, unless the server does. */
+  /** Starts executing runs in this process. It does nothing with `--server`, because the server executes the runs. */
   readonly begin: () => Promise<void>;
-  /** A string says why this person cannot be put in charge of a run. */
+  /** Returns the person with this name, or a message that says why they cannot be put in charge of a run. */
   readonly findResponder: (name: string) => Promise<Person | string>;
-  /** Empty if the server is too old to provide it. */
+  /** A summary of the run for a person who joins it. Empty if the server is too old to provide one. */
   readonly catchUp: (run: OpenRun) => Promise<readonly CatchUpLine[]>;
   readonly events: (runId: string) => Promise<readonly RunEvent[]>;
   readonly exportRun: ExportRun;
-  /** With log text. */
+  /** These incidents include their quoted log lines. */
   readonly incidents: {
     readonly list: () => Promise<readonly Incident[]>;
     readonly get: (id: string) => Promise<IncidentDetails | undefined>;

@@ -82,7 +82,7 @@ function incidentAccess({ store }: Core, clusters: readonly string[]): RunAccess
 
 async function readStatus({ clusters, poll }: Core, name: string): Promise<ClusterStatusView | undefined> {
   const cluster = clusters.get(name);
-  // A poll ends by itself. An aborted one would store that every node has timed out.
+  // The poll has its own timeout, and is never aborted. An aborted poll would store that every node has timed out.
   const evaluation = cluster && (await poll(cluster, new AbortController()).catch(() => undefined));
   return evaluation && buildStatusView(evaluation);
 }
@@ -148,7 +148,11 @@ export function createIdentify({ settings, env, idTokenFile }: Identification): 
   };
 }
 
-/** Keeps the last valid `access`. An error elsewhere, such as a secret that only the server has, hides no change. */
+/**
+ * Returns a function that reads the configuration again. If `access` is invalid, it keeps the last valid configuration.
+ * An error in another section, such as a secret that only the server can read, does not keep a change to `access` from
+ * applying.
+ */
 function createConfigReloader({ settings, env }: Identification): () => Promise<Config> {
   let { config } = settings;
   return async () => {

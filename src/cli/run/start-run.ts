@@ -75,7 +75,10 @@ function progressIo(io: Io, json: boolean): Io {
   return json ? { ...io, out: io.err } : io;
 }
 
-/** Checking every runbook takes seconds, so it is left to commands whose arguments may mean another one than the first. */
+/**
+ * Loads only the runbook `first` if all other arguments are inputs, because loading every runbook takes seconds.
+ * Otherwise the arguments may be search words, so all runbooks are loaded.
+ */
 async function loadFor(settings: ConfigSettings, first: string, rest: readonly string[]): Promise<LoadedCatalog> {
   const isInput = (arg: string): boolean => /[=\d]/u.test(arg) || allClusterNames(settings).includes(arg);
   return rest.every(isInput) ? await loadRunbook(settings, first) : await loadRunbooks(settings);
