@@ -32,14 +32,14 @@ export function bold(text: string, { styled }: Style): string {
   return renderLine(styled ? [{ kind: "bold", spans }] : spans, styled);
 }
 
-/** One line of text, with `first` before its beginning and `rest` before each further line. */
+/** Wraps one line of text. `first` is the prefix of the first output line, and `rest` that of each further line. */
 export function wrapped(text: string, first: string, rest: string, { styled }: Style): readonly string[] {
   return wrap(renderLine(formatLine(text), styled), first, rest);
 }
 
 const WIDTH = 100;
 
-/** A terminal would break a line within a word, and at the left edge. */
+/** Wraps between words. A terminal's own wrapping would split words and lose the indentation. */
 function wrap(text: string, first: string, rest: string): readonly string[] {
   const [word = "", ...words] = text.split(" ");
   const lines = [first + word];
