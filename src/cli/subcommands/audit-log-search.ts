@@ -18,7 +18,7 @@ export async function auditLogSearch(context: SearchContext, flags: SearchFlags)
     printResult(io, await readLogs(context, { flags, search, progress }), flags.json);
     return EXIT.fine;
   }
-  // A plain search does not wait for the client for Vault to load.
+  // Imported only here, so that a plain search does not have to load the Vault client.
   const { searchWithVault } = await import("../audit-log/search-with-vault.ts");
   return await withSettings(
     context,

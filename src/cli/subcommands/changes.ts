@@ -41,7 +41,7 @@ export async function changes(terminal: AnyTerminal, options: ChangesOptions): P
   });
 }
 
-/** Returns why the flags are invalid, if they are. */
+/** Returns the filter that the flags describe, or an error message if they are invalid. */
 export function parseFilter(flags: ChangesFlags, now: Timestamp): string | ((change: ListedChange) => boolean) {
   const { path = "", caller = "", event, limit = "1" } = flags;
   const window = parseWindow(flags, now);
@@ -59,7 +59,7 @@ export function parseFilter(flags: ChangesFlags, now: Timestamp): string | ((cha
     (kind === undefined || change.events.includes(kind));
 }
 
-/** Scripts read it: keys may be added, but never renamed or removed. */
+/** The output of `--json`. Scripts read it, so keys may be added, but never renamed or removed. */
 function toReport({ cluster, since, isComplete, coverage, more, changes: shown }: ClusterChanges): object {
   const rows = shown.map(({ at, isPinned: _pinned, ...change }) => ({ at: toIso(at), ...change }));
   return {

@@ -58,7 +58,10 @@ export async function demo(
   }
 }
 
-/** The demo keeps nothing, and the process's exit handlers remove what is left. So it does not wait for long. */
+/**
+ * Waits at most `STOP_MS` for the demo to stop. The demo has no data to save, and the process's exit handlers remove
+ * whatever is left.
+ */
 async function stop(io: Io, environment: DemoEnvironment): Promise<void> {
   if (!(await within(STOP_MS, Promise.resolve(environment[Symbol.asyncDispose]()))))
     io.err(`sealwatch demo: not everything has stopped after ${formatDuration(STOP_MS)}; exiting now`);

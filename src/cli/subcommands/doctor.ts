@@ -34,7 +34,7 @@ export type DoctorOptions = {
   readonly cluster: string | undefined;
   readonly env: Env;
   readonly json: boolean;
-  /** Set if a test alert is wanted; it ends the wait for that. */
+  /** Set if a test alert is to be sent. Aborting this signal stops the wait for that alert. */
   readonly testAlertUntil?: AbortSignal | undefined;
 };
 
@@ -51,7 +51,7 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
   }
   const printLog = (message: string, facts?: LogFacts): void =>
     io.err(`${String(facts?.["cluster"] ?? "sealwatch")}: ${message}: ${String(facts?.["why"] ?? "")}`);
-  // Loading Bolt blocks the process, which must not count against a server's time.
+  // Load Slack's Bolt library before any request starts. Loading blocks the event loop, and could cause timeouts.
   if (settings.config.slack !== undefined) await import("../../slack/setup/examine-slack.ts");
   const { request } = createKeyServices({ clusters: wanted }, { env });
   const keys = new Map(wanted.map(({ name }) => [name, request(name, new AbortController())]));
@@ -211,11 +211,11 @@ async function checkStoreFile(store: StoreConfig): Promise<Verdict> {
 
 /** A row of `sealwatch doctor --json`. Scripts read it: keys may be added, but never renamed or removed. */
 export type ReportRow = {
-  /** Null: sealwatch itself. */
+  /** Null if the row is about sealwatch itself. */
   readonly cluster: string | null;
   readonly rule: string;
   readonly level: Level;
-  /** Null: the whole cluster. */
+  /** Null if the row is about the whole cluster. */
   readonly node: string | null;
   /** What the check observed. */
   readonly seen: string;

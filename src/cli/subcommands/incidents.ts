@@ -62,7 +62,7 @@ function jsonLines(value: unknown): readonly string[] {
   return JSON.stringify(value, undefined, 2).split("\n");
 }
 
-/** Alerts and logs are untrusted, so they get no control character and no line of their own. */
+/** Removes control characters and line breaks, because the lines may quote untrusted text from alerts and logs. */
 function print(io: Io, lines: readonly string[]): number {
   for (const line of lines) io.out(plain(line).replaceAll("\n", " "));
   return EXIT.fine;

@@ -15,7 +15,7 @@ import { EXIT } from "../io.ts";
 import type { Cli } from "../options.ts";
 import { addRunbooks } from "../settings.ts";
 
-/** Reads the cluster, asks for the rest, and writes a whole setup or nothing. */
+/** Reads the cluster, asks the user for the remaining settings, and writes either all the setup files or none. */
 export async function init(cli: Cli, flags: InitFlags): Promise<number> {
   try {
     return await setUp(cli, flags);
@@ -61,7 +61,7 @@ function refuseStrayFlags(flags: InitFlags): void {
     );
 }
 
-/** Catches what no single answer shows, such as one address for two nodes. */
+/** Validates the whole configuration. This finds conflicts between answers, such as two nodes with the same address. */
 function checked(plan: Plan): Config {
   const { data: config, error } = Config.safeParse(configurationOf(plan));
   const [wrong] = config === undefined ? error.issues : [...checkNames(config), ...checkAccess(config)];

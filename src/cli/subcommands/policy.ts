@@ -155,7 +155,10 @@ export function isReadOnly({ clusters }: Pick<Config, "clusters">): boolean {
   return clusters.every(({ readOnly }) => readOnly === true);
 }
 
-/** What the token needs of Vault's `default` policy. The rest of that policy would let it renew other people's leases. */
+/**
+ * The rules of Vault's `default` policy that the token needs. The whole policy would also let the token renew other
+ * people's leases.
+ */
 const OWN_TOKEN_POLICY: readonly PolicyRule[] = [
   { path: "auth/token/lookup-self", capabilities: ["read"] },
   { path: "auth/token/renew-self", capabilities: ["update"] },
@@ -163,7 +166,10 @@ const OWN_TOKEN_POLICY: readonly PolicyRule[] = [
   { path: "sys/capabilities-self", capabilities: ["update"] },
 ];
 
-/** A lookup needs `update`. In a rule for child namespaces, that would also allow overwriting a secret at such a path. */
+/**
+ * Removes the rules for child namespaces that have `update`. Vault requires `update` for some lookups, but the wildcard
+ * in such a rule also matches secrets, which the token could then overwrite.
+ */
 function strictlyReading(rules: readonly PolicyRule[]): readonly PolicyRule[] {
   return [
     ...rules.filter((rule) => !(isForChildNamespaces(rule) && rule.capabilities.includes("update"))),

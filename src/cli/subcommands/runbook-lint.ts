@@ -36,7 +36,8 @@ export async function runbookLint(
   const hints = entries
     .flatMap((entry) => (entry.extends === undefined ? [{ ...entry, text: ownText(entry.text) }] : []))
     .flatMap(hintsFor);
-  // A script may expect no JSON or SARIF result for a runbook that had none in an earlier release.
+  // Wording hints appear only in text output. A script may rely on a runbook that had no JSON or SARIF findings in an
+  // earlier release still having none.
   const wording =
     format === "text"
       ? await Promise.all(entries.map(async ({ file }) => wordingHints(file, await readFile(file, "utf8"))))

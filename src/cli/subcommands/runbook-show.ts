@@ -18,8 +18,8 @@ import { withCalls, withSettings, type Env } from "../settings.ts";
 export type ShowOptions = { readonly config?: string; readonly full: boolean; readonly json: boolean };
 
 /**
- * Prints a runbook's page, or its details. A file is loaded as the linter loads it, and an id as the server does. Exit code 2 if
- * the runbook is missing or has mistakes.
+ * Prints a runbook as a procedure, or with `--full` every step. A file is loaded as the linter loads it, and an id is
+ * looked up as the server does. The exit code is 2 if the runbook is missing or has mistakes.
  */
 export async function runbookShow(io: Io, env: Env, name: string, options: ShowOptions): Promise<number> {
   return await withCalls({ io, env }, options.config, async (calls) => {

@@ -8,7 +8,9 @@ type Settings = Pick<Config, "access" | "clusters"> & { readonly slack: Slack };
 
 const MEMBERS_ONLY = ". Direct messages are off, so make sure that every approver and key holder is in the channel";
 
-/** By each channel with cards: whether the people whom its threads mention are in it. */
+/**
+ * Checks that the people whom sealwatch may mention in a channel are members of it. The result is keyed by channel id.
+ */
 export function evaluateMembers(config: Settings, exam: SlackCheckResults): ReadonlyMap<string, Verdict> {
   const byChannel = Map.groupBy(config.clusters, ({ name }) => channelOf(config.slack, name));
   return new Map([...byChannel].map(([id, clusters]) => [id, evaluateChannel(id, { ...config, clusters }, exam)]));
@@ -30,7 +32,7 @@ function evaluateChannel(channel: string, config: Settings, exam: SlackCheckResu
     return `${name} (${[...new Set(entries.map(({ duty }) => duty))].join(", ")})`;
   });
   const rest = unknown.length === 0 ? "" : `; not checked, because no member id is known: ${unknown.join(", ")}`;
-  // Without direct messages, nothing else reaches them.
+  // If direct messages are off, a person outside the channel gets no notification at all.
   const verdict = config.slack.directMessages === false ? problem : warning;
   return outside.length === 0
     ? ok(`no approver, key holder or escalation contact is outside the channel${rest}`)

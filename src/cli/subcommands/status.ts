@@ -85,7 +85,10 @@ async function watch({ io, signal }: AnyTerminal, { first, read, json }: Watchin
   }
 }
 
-/** A server that is away, or refuses an expired sign-in, must not leave its last report on the screen. */
+/**
+ * Shows every cluster as Unknown if the server is unreachable or refuses an expired sign-in. Otherwise the last report
+ * would stay on the screen and look current.
+ */
 function asUnknown(statuses: Statuses, error: unknown): Statuses {
   if (!(error instanceof FailureError)) throw error;
   return statuses.map(({ view }) => unknownStatus(view.cluster, systemClock.now(), error.message));

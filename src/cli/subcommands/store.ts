@@ -27,7 +27,7 @@ export async function storeBackup(terminal: StoreTerminal, file: string): Promis
   return report(terminal, { file, runs }, [`Backed up the store, with ${countRuns(runs)}, to ${file}.`]);
 }
 
-/** Without a file, the store is in place already. */
+/** `file` is undefined with `--in-place`, where another tool has already restored the store. */
 export async function storeRestore(terminal: StoreTerminal, file: string | undefined): Promise<number> {
   const { config, env } = terminal;
   const replaced = file === undefined ? undefined : await restoreStore(config, file, { env, logger: silentLogger });
@@ -53,7 +53,7 @@ export async function storePrune(terminal: StoreTerminal, { olderThan, dryRun }:
     const { pruning } = store;
     const due = await pruning.due(systemClock.now() - afterMs, ALL);
     for (const { id } of dryRun ? [] : due) {
-      // SQLite never yields by itself, and Ctrl-C must get its turn.
+      // SQLite calls are synchronous, so yield to the event loop, where Ctrl-C is handled.
       await setImmediate(undefined, { signal: terminal.signal });
       await pruning.remove(id);
     }

@@ -20,10 +20,10 @@ type Options = {
 
 const MAX_POLICIES = 30;
 
-/** Reads no configuration, so that it never uses another token than the person's own. */
+/** `sealwatch why --policies`. It reads no configuration file, so that it can only use the person's own Vault token. */
 export async function whyPolicies({ io, env, signal }: Cli, options: Options): Promise<number> {
   const { operation = "read", json } = options;
-  // As `vault token lookup` prints them, or as JSON.
+  // Also accept the list as `vault token lookup` prints it, or as a JSON array.
   const policies = [...new Set(options.policies.toLowerCase().split(/[\s,"'[\]]+/u))].filter(Boolean);
   const path = barePath(options.query.trim()).replace(/\?.*/u, "");
   const loading = await loadImplicitConfig({ env });
@@ -42,7 +42,7 @@ export async function whyPolicies({ io, env, signal }: Cli, options: Options): P
       async (endpoint) => await node.read(endpoint, { signal }),
       "person",
     );
-    // A token that is missing or has expired must not pass for one that lacks a right.
+    // This lookup throws if the token is missing or expired, so that this is not reported as a missing permission.
     if (result.verdict === "unread") await node.read(tokenLookupSelf, { signal });
     return result;
   });

@@ -38,7 +38,7 @@ function findMistake({ query, operation }: WhyOptions): string | undefined {
     : "that looks like a secret, so rotate it; name a caller, an address or a path";
 }
 
-/** Scripts read it: keys may be added, but never renamed or removed. */
+/** The output of `--json`. Scripts read it, so keys may be added, but never renamed or removed. */
 function toReport({ cluster, isComplete, entries, more, notes }: ClusterAnswer): object {
   const rows = entries.map(
     ({ kind, rank, callers, since, headline, error, detail, facts, advice, stanza, commands }) => ({
