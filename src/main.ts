@@ -4,7 +4,7 @@ import { cacheFolder } from "./lib/package/files.ts";
 import { mapCrashes } from "./lib/package/map-crashes.ts";
 import { keepHeapSmall } from "./lib/package/small-heap.ts";
 
-// Before the cache, because compiled code is valid only for the flags that it was compiled with.
+// Set the V8 flags before enabling the compile cache, because cached code is valid only for the same flags.
 if (process.argv.includes("serve")) keepHeapSmall(`${process.execArgv.join(" ")} ${process.env["NODE_OPTIONS"] ?? ""}`);
 // Must come before the program is loaded, so that later starts compile nothing.
 enableCompileCache(cacheFolder);

@@ -31,7 +31,7 @@ export type AnswerArguments = {
 /** A subcommand that answers a run. It applies to the run's current step or gate. */
 type AnswerCommand = {
   readonly name: string;
-  /** Decides its options; `approval` has --phrase, --plan and --break-glass. */
+  /** Selects the command's options. `approval` adds --phrase, --plan and --break-glass. */
   readonly takes: "reason" | "reason-if-unknown" | "approval" | "text" | "nothing";
   readonly request: (run: OpenRun | FinishedRun, by: Actor, given: AnswerArguments) => RunRequest;
 };
@@ -138,7 +138,7 @@ function expandPlanHash(run: OpenRun | FinishedRun, gateId: string, seen: string
 
 const SHORTEST_HASH = 8;
 
-/** Empty if there is no current step: the engine refuses that like any wrong step. */
+/** The current step's id, or "" if there is none. The engine refuses "" as it refuses any wrong step id. */
 function stepOf(run: OpenRun | FinishedRun): string {
   return viewRun(run).currentStep ?? "";
 }

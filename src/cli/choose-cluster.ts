@@ -3,8 +3,8 @@ import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { clusterNames, everyName, whyNotUsable } from "../lib/cluster-names.ts";
 
 /**
- * The cluster that `--cluster` names, or the only one; a string says why there is none. A cluster that was left out for
- * its errors still counts, or a command would act on the other one by surprise.
+ * Returns the cluster that `--cluster` names, or the only cluster, or else an error message. A cluster with an invalid
+ * configuration still counts. Otherwise a command meant for that cluster would silently act on the remaining one.
  */
 export function chooseCluster(settings: ConfigSettings, name: string | undefined): ClusterConfig | string {
   const names = allClusterNames(settings);
@@ -14,12 +14,12 @@ export function chooseCluster(settings: ConfigSettings, name: string | undefined
   return settings.config.clusters.find((each) => each.name === wanted) ?? whyNoCluster(settings, wanted);
 }
 
-/** For a name that none of the usable clusters has. */
+/** The error message for a name that no usable cluster has. */
 export function whyNoCluster({ config, leftOut }: ConfigSettings, name: string): string {
   return whyNotUsable(clusterNames(config.clusters, leftOut), name);
 }
 
-/** With those that were left out for their errors. */
+/** Includes the clusters that were left out because their configuration is invalid. */
 export function allClusterNames({ config, leftOut }: ConfigSettings): readonly string[] {
   return everyName(clusterNames(config.clusters, leftOut));
 }

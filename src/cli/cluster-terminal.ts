@@ -16,8 +16,9 @@ import { findLocalCommands } from "./remote/printed-commands.ts";
 import type { Env } from "./settings.ts";
 
 /**
- * Like `withAnyTerminal`, for the commands that read a cluster or its silences. Scripts ran them beside
- * `SEALWATCH_SERVER` before they could use it, so a local configuration or `VAULT_ADDR` wins over that variable.
+ * Like `withAnyTerminal`, for the commands that read a cluster or its silences. Here a local configuration or
+ * `VAULT_ADDR` wins over `SEALWATCH_SERVER`. Up to 1.2.0 these commands ignored that variable, and scripts that set it
+ * must keep working.
  */
 export async function withClusterTerminal(
   cli: Cli,
@@ -41,7 +42,7 @@ async function findLocalSource(env: Env): Promise<string | undefined> {
   return (await import("../config/environment.ts")).addressVariable(env);
 }
 
-/** Advice may name a command that has no `--server`. */
+/** If the output recommends a command that has no `--server`, adds a note to run that command on the server's host. */
 async function withNoteOnLocalCommands(
   cli: Cli,
   command: Command,

@@ -14,7 +14,9 @@ export type Io = {
   readonly exact: (text: string) => void;
   /** Prints a line that is not part of the result: progress, errors. */
   readonly err: (line: string) => void;
-  /** Replaces the unfinished last line of standard error; "" erases it. Absent unless that is a terminal. */
+  /**
+   * Replaces the unfinished last line of standard error, and "" erases it. Absent unless standard error is a terminal.
+   */
   readonly rewrite?: (line: string) => void;
   /** Returns the line that is typed at this question; undefined if the input has ended or the signal is aborted. */
   readonly ask: (question: string, signal: AbortSignal, options?: AskOptions) => Promise<string | undefined>;
@@ -23,8 +25,9 @@ export type Io = {
   /** Whether `out` may have ANSI codes: it goes to a terminal, and NO_COLOR is not set. */
   readonly styled?: boolean;
   /**
-   * Adds the typed `--server` and `--id-token-file` to the commands in a text, so that they work as printed. Absent
-   * without those flags. Only for sealwatch's own advice, never for a quote.
+   * Adds the `--server` and `--id-token-file` that the user typed to the commands in a text, so that they work as
+   * printed. Absent if the user typed neither flag. Use it only on sealwatch's own advice, never on quoted logs or
+   * notes.
    */
   readonly completeCommands?: (text: string) => string;
   /** The width of the terminal that a stream goes to; undefined if it is piped. */
@@ -35,7 +38,7 @@ export const EXIT = { fine: 0, failed: 1, badInput: 2 } as const;
 
 export type Advising = Pick<Io, "completeCommands">;
 
-/** The text with commands that work in this terminal. */
+/** Applies `io.completeCommands` to the text, if this terminal has that function. */
 export function completeCommands(io: Advising, text: string): string {
   return io.completeCommands?.(text) ?? text;
 }

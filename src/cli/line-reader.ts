@@ -5,7 +5,10 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 type Input = NodeJS.ReadableStream & { readonly isTTY?: boolean };
 type Output = NodeJS.WritableStream & { readonly isTTY?: boolean; readonly columns?: number };
 
-/** `typeAhead`: the prompt reads commands, which mean the same whenever they were typed. */
+/**
+ * `typeAhead` accepts lines that were typed before the prompt appeared. It suits commands, whose meaning does not
+ * depend on the question.
+ */
 export type AskOptions = { readonly typeAhead?: boolean };
 
 /** The notices never quote the text, which may be a key share. */
@@ -51,12 +54,14 @@ export class LineReader {
     return await this.#nextLine(signal);
   }
 
-  /** Lets `write` print above the open question, which keeps what was typed at it. */
+  /**
+   * Lets `write` print above the open question. The question is then shown again, with what the user has typed so far.
+   */
   printAbove(write: () => void): void {
     const rows = this.#erasePrompt();
     write();
     if (rows === undefined) return;
-    // readline goes up by as many rows before it draws.
+    // readline moves the cursor up by this many rows before it redraws the prompt, so move down first.
     this.#output.write("\n".repeat(rows));
     this.#lines?.prompt(true);
   }
@@ -91,7 +96,10 @@ export class LineReader {
     return Object.defineProperty(echo, "columns", { get: () => this.#output.columns });
   }
 
-  /** The rest of an unfinished line could pass for an answer, as the "y" of "retry" would. */
+  /**
+   * Discards what was typed before the question, including the rest of an unfinished line. Otherwise the final "y" of a
+   * half-typed "retry" could be read as the answer yes.
+   */
   async #discardEarlyInput(lines: Interface, signal: AbortSignal): Promise<void> {
     for (;;) {
       await this.#readPendingInput();
@@ -103,7 +111,10 @@ export class LineReader {
     }
   }
 
-  /** Empties the terminal's own buffer. Between two immediates, the event loop has polled its input once. */
+  /**
+   * Reads all input that waits in the terminal's buffer. The event loop polls for input once between two `setImmediate`
+   * callbacks, so the buffer is empty when two of them pass without a new chunk.
+   */
   async #readPendingInput(): Promise<void> {
     let seen: number;
     do {

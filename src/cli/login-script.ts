@@ -26,7 +26,9 @@ export const POLICY_NAMES = {
 } as const;
 
 type ScriptOptions = {
-  /** With it, the script is for the logins with `method: kubernetes`; without it, for those with `approle`. */
+  /**
+   * The Kubernetes service account. If it is set, the script is for `method: kubernetes`, and otherwise for `approle`.
+   */
   readonly account: { readonly namespace: string; readonly name: string; readonly audience: string } | undefined;
   /** The script refuses to run on another cluster. */
   readonly clusterId: string | undefined;
@@ -68,7 +70,10 @@ function whyNoScript(cluster: ClusterConfig, method: Method): string | undefined
   return undefined;
 }
 
-/** The logins, grouped by their role. A restore drill gets none, because its isolated copy could not check the login. */
+/**
+ * The logins, grouped by their Vault role. The restore drill's login is left out, because the drill's isolated server
+ * could not verify that login.
+ */
 function rolesOf({ auth, operator, backups, namespace }: ClusterConfig, method: Method): readonly (readonly Login[])[] {
   const all = [
     ["all", auth],
@@ -83,7 +88,7 @@ function rolesOf({ auth, operator, backups, namespace }: ClusterConfig, method: 
   return [...Map.groupBy(logins, (login) => [login.namespace, login.mount, login.role].join(" ")).values()];
 }
 
-/** `settings` has one cluster. */
+/** `settings` must contain exactly one cluster. */
 export function loginScript(settings: Settings, { account, clusterId }: ScriptOptions): string {
   const { clusters } = settings.config;
   const program = programOf(clusters);
@@ -141,12 +146,18 @@ function roleCommands(
   ];
 }
 
-/** sealwatch renews this token, and logs in again when it has expired. Its own policy or `default` lets it renew. */
+/**
+ * The role settings for a token that sealwatch renews, and replaces when it has expired. The right to renew comes from
+ * the token's own policy if `hasOwnRules` is set, and otherwise from the `default` policy.
+ */
 function renewableToken(hasOwnRules: boolean): string {
   return `token_ttl=1h token_max_ttl=24h token_no_default_policy=${hasOwnRules} token_type=service`;
 }
 
-/** It lives for one approved call. Tokens with a number of uses, and batch tokens, mint nothing. */
+/**
+ * The role settings for the operator's token, which lives for one approved call. It is a service token with unlimited
+ * uses, because batch tokens and tokens with a use limit cannot create child tokens.
+ */
 const OPERATOR_TOKEN = "token_ttl=5m token_max_ttl=5m token_no_default_policy=true token_type=service token_num_uses=0";
 
 function head(cluster: string, program: string): string {

@@ -45,7 +45,10 @@ export async function main(args: readonly string[], { io: plain, env, signal }: 
 
 const DOCUMENT_COMMANDS: ReadonlySet<string> = new Set(["alerts", "completion", "export", "manifest", "mcp", "policy"]);
 
-/** People copy these from the screen into files, where a line break would change them. */
+/**
+ * Whether the output is a document, such as JSON or a policy. People copy documents into files, so they are not
+ * wrapped.
+ */
 function printsDocument(command: Command): boolean {
   const { json, sarif, print, list } = command.optsWithGlobals();
   return [json, sarif, print].includes(true) || (DOCUMENT_COMMANDS.has(command.name()) && list !== true);

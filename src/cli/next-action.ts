@@ -3,7 +3,7 @@ import { runCommand, type NextAction } from "../diagnosis/advice/next-action.ts"
 import { quotesAbove } from "../lib/select-quotes.ts";
 import { completeCommands, type Advising } from "./io.ts";
 
-/** The next action, after what the logs say, as `status` and `doctor` print it. */
+/** The lines that `status` and `doctor` print for the next action: first the quoted log lines, then the action. */
 export function nextActionLines(action: NextAction | undefined, io: Advising = {}): readonly string[] {
   if (action === undefined) return [];
   const { title, advice, where, command, warning, run } = action;

@@ -70,7 +70,9 @@ export type AnyTerminal = RunTerminal | RemoteTerminal;
 
 export type AnyOptions = WithConfig & { readonly server?: string };
 
-/** Like `withTerminal`, but with `--server` no configuration is read. An explicit `--config` wins over the variable. */
+/**
+ * Like `withTerminal`, but with `--server` no configuration is read. A typed `--config` wins over `SEALWATCH_SERVER`.
+ */
 export async function withAnyTerminal(
   cli: Cli,
   command: Command,
@@ -83,7 +85,10 @@ export async function withAnyTerminal(
   cli.done(await task({ io, env: cli.env, signal: cli.signal, server, idTokenFile }));
 }
 
-/** What the environment gave to this command, it gives to the next one too. */
+/**
+ * Makes printed commands repeat the `--server` and `--id-token-file` that the user typed. Values from environment
+ * variables are not repeated, because the next command inherits them.
+ */
 async function withTypedFlags(io: Io, command: Command): Promise<Io> {
   const [{ addFlags }, { serverUrl }] = await Promise.all([
     import("./remote/printed-commands.ts"),

@@ -1,7 +1,7 @@
 import { formatDuration } from "../lib/duration.ts";
 import type { ServerSettings } from "../vault/endpoints/server.ts";
 
-/** The 30 s in both products' documentation drops metrics that are rarely written. */
+/** The documentation of Vault and OpenBao suggests 30 s, but with that retention rarely written metrics disappear. */
 export const RETENTION_SETTING = 'prometheus_retention_time = "24h"';
 
 export const TELEMETRY_STANZA = `telemetry { ${RETENTION_SETTING} disable_hostname = true }`;
@@ -10,7 +10,7 @@ export const USAGE_PERIOD_MS = 600_000;
 
 const LONGEST_RETENTION_MS = 48 * 3_600_000;
 
-/** Undefined if the retention is good, unknown, or turns the metrics off. */
+/** Says why the retention makes the metrics misleading. Undefined if it is suitable, unknown, or 0 (metrics off). */
 export function whyRetentionMisleads(settings: ServerSettings | undefined): string | undefined {
   const { prometheusRetentionMs: retention = 0, usageGaugePeriodMs: period = USAGE_PERIOD_MS } = settings ?? {};
   if (retention === 0) return undefined;
