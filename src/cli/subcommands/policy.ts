@@ -77,7 +77,7 @@ function policyData(settings: Settings, part: PolicyPart): unknown {
   return part === "actions" ? mintings(settings) : policyRules(settings, part);
 }
 
-/** Renders a part as HCL with a comment on its purpose; `actions` is rendered as shell commands, `kubernetes` as YAML. */
+/** Renders a part as HCL with a comment on its purpose, `actions` as shell commands, and `kubernetes` as YAML. */
 export function policyText(settings: Settings, part: PolicyPart): string {
   if (part === "actions") return actionsText(settings);
   if (part === "kubernetes") return kubernetesRolesText(settings);
