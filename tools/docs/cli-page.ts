@@ -1,12 +1,16 @@
 import type { Argument, Command, Option } from "commander";
+import { HELP_TEXTS } from "../../src/cli/help/add-help.ts";
 import { generatedNote, inCode, markdownTable } from "./markdown.ts";
 
 /** Most commands have these, so one table explains them. */
 const SHARED: ReadonlyMap<string, string> = new Map([
-  ["--config", "Configuration file. Default: `SEALWATCH_CONFIG`, else `sealwatch.yaml`."],
-  ["--json", "Prints one JSON document; `status --watch` prints a line for each change."],
-  ["--server", "Works through a running sealwatch instead of the store. Default: `SEALWATCH_SERVER`."],
-  ["--id-token-file", "File with your personal token or an ID token. Default: `SEALWATCH_ID_TOKEN_FILE`."],
+  ["--config", "Reads this configuration file. Default: `SEALWATCH_CONFIG` if it is set, otherwise `sealwatch.yaml`."],
+  ["--json", "Prints one JSON document. With `status --watch`, it prints one line for each change."],
+  ["--server", "Uses the sealwatch server at this URL instead of a configuration file. Default: `SEALWATCH_SERVER`."],
+  [
+    "--id-token-file",
+    "Identifies you with the personal token or OIDC ID token in this file. Default: `SEALWATCH_ID_TOKEN_FILE`.",
+  ],
 ]);
 
 /** Writes `docs/reference/cli.md`: every command that the help shows, with its arguments and options. */
@@ -25,11 +29,11 @@ ${links.join(" ·\n")}
 
 | code | meaning |
 | --- | --- |
-| 0 | It did what was asked, and found no problem. A run ended as resolved or planned. |
-| 1 | It failed, or found a problem. A run ended otherwise, or is still open. |
-| 2 | The command line or a file is wrong, or the request was refused. In a script, a guessed runbook is refused. |
+| 0 | The command did what you asked, and found no problem. For a run, this means that it ended as resolved, or that a dry run planned its calls. |
+| 1 | The command failed, or found a problem. For a run, this means that it ended in another way, or is still open. |
+| 2 | The command line or a file is invalid, or the request was refused. A script must give a runbook's id, because sealwatch refuses to guess it from search words. |
 
-\`status\` exits with 0 if every node is unsealed, one is active, and no problem is critical. Its JSON has, for each cluster, \`condition\`, \`serves\` (what the exit code says), \`problems\`, \`firing\`, \`unknown\`, \`unchecked\`, \`upgrade\`, \`inCharge\` (the run that is in charge of the cluster, with its leader and task) and \`nodes\`.
+\`status\` exits with 0 if every node is unsealed, one is active, and no problem is critical. For each cluster, its JSON has the fields \`condition\`, \`serves\`, \`problems\`, \`firing\`, \`unknown\`, \`unchecked\`, \`upgrade\`, \`inCharge\` and \`nodes\`. \`serves\` is true if the cluster meets the conditions for exit code 0. \`inCharge\` has the run that is in charge of the cluster, with the person who leads that run and its current task.
 
 ## Shared options
 
@@ -71,6 +75,7 @@ function section(command: Command): string {
   const options = command.options.filter(({ hidden }) => !hidden);
   const shared = options.flatMap(({ long = "" }) => (SHARED.has(long) ? [long] : []));
   const usage = command.registeredArguments.map((each) => (each.required ? nameOf(each) : `[${nameOf(each)}]`));
+  const examples = HELP_TEXTS[commandPath(command).slice(1).join(" ")]?.examples;
   const rows = [
     ...command.registeredArguments.filter(isExplained).map((each) => [inCode([nameOf(each)]), described(each)]),
     ...options.filter(({ long = "" }) => !SHARED.has(long)).map((each) => [inCode([each.flags]), described(each)]),
@@ -78,8 +83,10 @@ function section(command: Command): string {
   return [
     `## ${commandPath(command).join(" ")}`,
     ...(usage.length === 0 ? [] : [`Arguments: ${inCode(usage)}`]),
-    sentence(command.description()) + (shared.length === 0 ? "" : ` Takes ${inCode(shared)}.`),
+    sentence(command.description()),
     ...(rows.length === 0 ? [] : [markdownTable(["argument or option", "what it is"], rows)]),
+    ...(shared.length === 0 ? [] : [`Shared options: ${inCode(shared)}`]),
+    ...(examples === undefined ? [] : [["```sh", ...examples, "```"].join("\n")]),
   ].join("\n\n");
 }
 

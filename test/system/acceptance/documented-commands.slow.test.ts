@@ -28,7 +28,7 @@ const FINDS_FAULT: readonly (readonly [line: RegExp, says: RegExp])[] = [
   [/^sealwatch doctor --hardening /u, /BAD +auto-unseal/u],
   [/^sealwatch run rebuild-from-snapshot /u, /Do not rebuild/u],
   [/^sealwatch why --policies /u, /No rule matches/u],
-  [/^sealwatch why /u, /No audit log is connected/u],
+  [/^sealwatch why\b/u, /No audit log is connected/u],
   // It starts all servers and evaluates them, but has no time for a fault.
   [/^npm run chaos /u, /0 faults, .*nothing was proven/su],
 ];
