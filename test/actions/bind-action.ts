@@ -6,15 +6,15 @@ import type { FakeCluster } from "./fake-cluster.ts";
 /** An action's operations, bound to one input, for use on fake clusters. */
 export type BoundAction = {
   readonly facts: (fake: FakeCluster) => Promise<readonly Precondition[]>;
-  /** Names of the facts that do not hold. */
+  /** Returns the names of the preconditions that do not hold. */
   readonly broken: (fake: FakeCluster) => Promise<readonly string[]>;
-  /** One fact; throws when it is not there. */
+  /** Returns one precondition by name, and throws if there is none. */
   readonly fact: (fake: FakeCluster, name: string) => Promise<Precondition>;
   readonly perform: (fake: FakeCluster) => Promise<Values>;
   readonly probe: (fake: FakeCluster, options?: ProbeOptions) => Promise<Probe>;
 };
 
-/** When the attempt was, and what time it is now by our clock. */
+/** `at` is the time of the attempt, and `now` is the current time on sealwatch's clock. */
 export type ProbeOptions = { readonly at?: number; readonly now?: number };
 
 /** Finds an action by name, and binds it to an input and optional services. */
@@ -40,7 +40,7 @@ export function bindAction(name: string, input: Values, services: ActionContext[
   };
 }
 
-/** Gives a fake cluster with changes. */
+/** Applies `change` to the fake cluster, and returns the cluster. */
 export function changed(fake: FakeCluster, change: (fake: FakeCluster) => void): FakeCluster {
   change(fake);
   return fake;

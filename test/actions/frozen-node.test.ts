@@ -11,18 +11,21 @@ import { exampleOf } from "../support/contracts/action-examples.ts";
 import { fakeResponse, fakeStream } from "./fake-responses.ts";
 import { createFakeServices } from "./fake-services.ts";
 
-/** The runner gives a read 10 s; people and a busy machine need the rest. */
+/** The runner allows a read 10 s. A check must need less, to leave a margin for people and for a busy machine. */
 const ENOUGH_MS = 6000;
 /** It polls three times in five seconds, and a hanging node delays the last poll. */
 const LONGER_LIMITS_MS: Readonly<Record<string, number>> = { "vault.stability": 8000 };
 const FROZEN = "vault-2";
 const NAMES = ["vault-0", "vault-1", FROZEN];
-/** These need the frozen node itself, so they fail, but in time. All others get their result from the other nodes. */
+/**
+ * These checks need the frozen node itself, so they must fail within the limit. All others get their result from the
+ * other nodes.
+ */
 const FAILING = ["vault.caught-up", "vault.key-status", "vault.seal-status"];
 
 /*
- * The real cluster over transports made by hand: `vault-2` takes every call and never responds, until the call times
- * out or is aborted. The clock is Jest's, so nothing is waited for.
+ * Uses the real cluster client with fake transports. `vault-2` accepts every call and never responds, until the call
+ * times out or is aborted. Jest's fake timers mean that no real time passes.
  */
 describe("a node that accepts connections and never responds", () => {
   beforeEach(() => {

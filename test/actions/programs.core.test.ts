@@ -50,7 +50,7 @@ describe("a configured program", () => {
     process.env["SEALWATCH_TEST_CANARY"] = "canary";
     const { output } = await run("env | cut -d= -f1 | sort; cat", directory.path);
     delete process.env["SEALWATCH_TEST_CANARY"];
-    // The shell adds its own.
+    // Ignores the variables that the shell sets itself.
     expect(output.split("\n").filter((name) => !/^(?:PWD|OLDPWD|SHLVL|_)?$/u.test(name))).toEqual(["LANG", "PATH"]);
   });
 

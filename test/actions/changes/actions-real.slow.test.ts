@@ -37,7 +37,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
   const root = async (method: string, path: string, body?: unknown): Promise<unknown> =>
     (await server.call(await server.activeNode(), method, path, body)).body;
 
-  /** A change that the server acknowledges but does not make: the probe must not see it as made. */
+  /** Makes the server acknowledge a change without applying it, and expects the probe to report "not-done". */
   const catchesTheLie = async (action: RealAction, method: string, path: RegExp): Promise<void> => {
     await fixture.whileLying({ method, path, answer: "204" }, async () => void (await action.perform()));
     expect(await action.probe()).toMatchObject({ verdict: "not-done" });

@@ -80,7 +80,10 @@ function defineTests(isManual: boolean): void {
       ).toMatch(/Key Term\s+2/u);
     });
 
-  /** The probe says no, the facts hold, the call is made, and the probe says yes. */
+  /**
+   * Waits for the preconditions, and makes the call. Expects the probe to report "not-done" before, and "done"
+   * afterwards.
+   */
   const carryOut = async (name: string, input: Values = {}): Promise<void> => {
     const action = named(actions, name);
     const probe = async () => (await action.probe(context, input, { at: 0 })).verdict;

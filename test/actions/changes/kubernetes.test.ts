@@ -245,7 +245,7 @@ function fixtureFor({ name }: Check | Action, given: FakeKubernetes = {}) {
   };
 }
 
-/** All that it says or throws, as text. */
+/** Returns all results and errors of a check or an action, as text. */
 async function textOf(subject: Check | Action, context: ActionContext): Promise<string> {
   const input = exampleOf(subject);
   const results =

@@ -76,7 +76,7 @@ function byHand(admin: Account): StepHandler {
   };
 }
 
-/** With the configuration from `init`, and without the token roles that sealwatch mints its tokens from. */
+/** Configures sealwatch as `init` does, but without the token roles from which it mints its tokens. */
 async function prepareCalls(fixture: DrillFixture) {
   const { cluster } = fixture;
   await writeRunbooks(fixture);

@@ -173,7 +173,7 @@ async function perform(fails: Readonly<Record<string, FailureReason>>) {
   return { called, answer: result };
 }
 
-/** Reads of a node that knows the tokens of all accessors but those in `ended`. */
+/** A node's `read` function that finds a token for every accessor except those in `ended`. */
 function reading({ ended = [], root = [] }: { ended?: readonly string[]; root?: readonly string[] }) {
   const read: VaultNode["read"] = async ({ path, question, response }) => {
     const { accessor = "" } = (question ?? {}) as { readonly accessor?: string };

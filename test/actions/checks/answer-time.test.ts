@@ -8,7 +8,7 @@ import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
 const NODES = ["vault-0", "vault-1", "vault-2"];
 
-/** A context of these nodes in which a read takes so long, or fails, on the named node alone. */
+/** Builds a context in which `reads` sets, for each named node, how long a read takes or how it fails. */
 function contextWith(
   reads: Readonly<Record<string, { readonly tookMs?: number; readonly fails?: FailureReason }>>,
   states: readonly FakeState[] = ["active", "standby", "standby"],

@@ -13,7 +13,7 @@ import { settle } from "../../support/contracts/action.contract.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 
-/** More than the tokens that the cases make for themselves. */
+/** The number of logins to prepare. It exceeds the number of tokens that the test cases create themselves. */
 const LOGINS = 80;
 const PREFIX = "auth/userpass/login/alice/";
 const NODES = ["vault-0", "vault-1", "vault-2"];
@@ -137,7 +137,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
   },
   "vault.clocks": {
     with: NOTHING,
-    // All on one machine: a second is what is lost by rounding.
+    // All nodes share one clock, but rounding can cause a difference of one second.
     gives: () => ({
       blind_spot: "",
       nodes: list(3, { name: "vault-0", ahead_seconds: whole(-1, 1) }),
@@ -163,7 +163,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
   },
   "vault.disks": {
     with: NOTHING,
-    // All on one machine, so the standbys' responses could be the leader's.
+    // All nodes run on one machine, so the check cannot tell a standby's response from the leader's.
     gives: ({ active }) =>
       expect.objectContaining({
         nodes: expect.arrayContaining([
@@ -255,7 +255,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
         metrics: "read",
         unanswered: 0,
         causes: [],
-        // One of its samples may catch a request of its own.
+        // A sample may count one of the check's own requests.
         at_once: expect.closeTo(0, 0),
       }),
   },
@@ -527,7 +527,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
 
 const CASES = Object.entries(BY_NAME).map(([name, example]) => ({ name, ...example }));
 
-/** Lets pass what its token may not see, and says so. */
+/** This check does not fail if its token is denied a read. It reports what it could not see. */
 const LENIENT = "vault.key-ceremonies";
 
 /** Reports a denial instead of failing: it only checks that there is a response. */
@@ -544,11 +544,11 @@ const DEGRADE_WHEN_DENIED = [
   "vault.root-generation",
 ];
 
-/** Lines whose absence does not deny the check that lists them. */
+/** Policy lines that a check declares, but without which it still succeeds. */
 const OPTIONAL_LINES = [
   // Static roles are read only for a connection that exists, and this cluster has none.
   { path: "database/static-roles/*" },
-  // The line is newer than the check, and a policy that was printed before it must keep working.
+  // This line was added after the check was released, and policies that were printed earlier must keep working.
   { check: "vault.latency", path: "sys/storage/raft/configuration" },
 ];
 
@@ -741,7 +741,7 @@ function matches(result: unknown, expected: unknown): boolean {
   }
 }
 
-/** Makes a user who logged in many times, and a quota. */
+/** Creates a user with many logins, and a quota. */
 async function prepare(server: OpenBaoCluster): Promise<Facts> {
   const active = await server.activeNode();
   const call = async (method: string, path: string, body?: unknown): Promise<unknown> => {
@@ -755,7 +755,7 @@ async function prepare(server: OpenBaoCluster): Promise<Facts> {
   const Login = z.object({ auth: z.object({ accessor: z.string() }) });
   const login = async () =>
     Login.parse(await call("POST", "auth/userpass/login/alice", { password: "only-for-this-test" }));
-  // One after the other: a burst of bcrypt takes the leader its heartbeats.
+  // The logins are sequential, because a burst of bcrypt work makes the leader miss its heartbeats.
   const logins = [];
   while (logins.length < LOGINS) logins.push(await login());
   const Keys = z.object({ data: z.object({ keys: z.array(z.string()) }) });

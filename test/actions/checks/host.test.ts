@@ -6,7 +6,7 @@ import { createFakeCluster } from "../fake-cluster.ts";
 
 type Machine = { readonly busy?: number; readonly iowait?: number; readonly disk?: number; readonly memory?: number };
 
-/** Reads a machine that did this in ten seconds of processor time, all of it in the pause. */
+/** Runs the check on a machine that used its CPU in this way for ten seconds between the check's two readings. */
 async function read(
   { busy = 1, iowait = 0, disk = 40, memory = 50 }: Machine,
   lacks?: "disk" | "memory" | "cpu_times",

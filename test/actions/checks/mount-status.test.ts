@@ -64,7 +64,7 @@ describe("vault.mount-status", () => {
 });
 
 describe("vault.oldest-requests", () => {
-  // The node's clock is years off.
+  // The node's clock is wrong by years, and the check must not depend on it.
   const since = (seconds, path, client_id = "one") => ({
     start_time: new Date(1e12 - seconds * 1000).toISOString(),
     request_path: `/v1/${path}`,

@@ -5,7 +5,10 @@ import type { SysSealStatus } from "../../../src/vault/endpoints/seal.ts";
 import { contextOf } from "../../support/contracts/action.contract.ts";
 import { createFakeCluster, type FakeCluster, type FakeState } from "../fake-cluster.ts";
 
-/** How a node's seal status differs from Shamir's, or how it fails. A server error is OpenBao's, of `sys/health` too. */
+/**
+ * How a node's seal status differs from a Shamir seal's, or why reading it fails. With `server-error`, `sys/health`
+ * fails too, as on OpenBao.
+ */
 type SealResponse = Partial<SysSealStatus> | FailureReason;
 
 const SHAMIR = { type: "shamir" };

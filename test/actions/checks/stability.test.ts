@@ -7,7 +7,10 @@ import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
 const SERVER_TIME = "2026-01-01T00:00:00Z";
 
-/** The context of a cluster in which something happens between two polls; gives the pauses that were made. */
+/**
+ * Builds a context that runs the next function of `happens` between two polls. Also returns the pauses that the check
+ * made.
+ */
 function watching(fake: FakeCluster, happens: readonly (() => void)[]) {
   const pauses: number[] = [];
   let now = 0;

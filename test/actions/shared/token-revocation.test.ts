@@ -6,7 +6,7 @@ import { fakeNode } from "../../vault/fake-node.ts";
 import { bindAction } from "../bind-action.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
-/** A node that fails one of the two calls, and says that the token has so many seconds left. */
+/** A node on which the call `failing` fails. It reports that the token has `seconds` left. */
 function nodeThatFails(failing: string, reason: FailureReason, seconds = 86_400) {
   const done: string[] = [];
   const node = fakeNode("vault-0", {}, async ({ path }) => {
