@@ -20,14 +20,14 @@ const LOGIN_OF_PAGES = { basic_auth: { username: "prometheus", password: PASSWOR
 
 type Sender = {
   readonly name: string;
-  /** `forged` has Alertmanager's name, from another authority. */
+  /** The certificate `forged` has Alertmanager's name, but comes from another CA. */
   readonly certificate?: "alertmanager" | "prometheus" | "forged";
   readonly sends?: object;
-  /** What sealwatch logs; without it, the alert is stored. */
+  /** The reason that sealwatch logs for the refusal. If it is absent, the alert must be stored. */
   readonly refused?: string;
 };
 
-/** Each port has TLS, and a login for its pages and metrics. */
+/** Each port has TLS, and requires a login for the web UI and the metrics. */
 const PORTS: readonly { name: string; clientAuth: string; section: object; senders: readonly Sender[] }[] = [
   {
     name: "a token and a login, on a port that demands a certificate of every client",

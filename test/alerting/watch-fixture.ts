@@ -18,7 +18,9 @@ export const ALL_SEALED: Sketch = {
   nodes: { "vault-0": { state: "sealed" }, "vault-1": { state: "sealed" }, "vault-2": { state: "sealed" } },
 };
 
-/** Replicas of the watch with one store and one clock, which evaluate sketches of a cluster. */
+/**
+ * Creates replicas of the watch that share one store and one clock. They evaluate sketches instead of a real cluster.
+ */
 export function watchFixture(options: Partial<WatchOptions> = {}) {
   const store = createMemoryStore();
   let now = NOW;

@@ -189,7 +189,9 @@ describe("a problem that an audited read shows", () => {
 });
 
 describe("a watch of several clusters", () => {
-  /** In each of them a node is sealed. `pollMs` has the duration of a poll, by name. */
+  /**
+   * Watches several clusters that each have a sealed node. `pollMs` maps a cluster's name to the duration of its polls.
+   */
   function start(pollMs: Map<string, number>) {
     const { clock, timers, advance, pending } = createManualTime();
     const memories = new Map<string, ClusterMemory>();
