@@ -94,7 +94,7 @@ describe("sealwatch serve", () => {
     const page = await fetch(`${address}/metrics`);
     expect(await page.text()).toContain("sealwatch_node_up");
     const loaded = loadedBy(child);
-    // What it does need shows that the trace works.
+    // Finding the packages that it does need proves that the trace works.
     expect(loaded).toEqual(expect.arrayContaining(["express", "prom-client", "undici"]));
     expect(loaded.filter((name) => /^@slack\/|^@kubernetes\/|^@aws-sdk\/|^@azure\/|google|^ws$/u.test(name))).toEqual(
       [],
@@ -153,7 +153,10 @@ async function takePort(): Promise<AsyncDisposable & { readonly port: number }> 
   };
 }
 
-/** Starts, stops when it could be started, and then does nothing: a timer or a handle that is left would keep it alive. */
+/**
+ * Returns a script that starts sealwatch, and stops it again if the start succeeded. A leaked timer or handle would
+ * keep the script from exiting.
+ */
 function program(file: string, listen: string): string {
   return `
     import { startApp, startReadyApp } from "./src/app/app.ts";

@@ -24,7 +24,7 @@ async function poll(watch: BackupWatch | undefined): Promise<BackupState> {
   }
 }
 
-/** Lists the backups that are configured so, and says whether a package of the AWS SDK was loaded for it. */
+/** A script that lists the configured backups, and prints whether that loaded a package of the AWS SDK. */
 const PROGRAM = `
   import { registerHooks } from "node:module";
   let loaded = false;

@@ -57,7 +57,7 @@ describe.each(["/tools/sealwatch", "/runbooks"])("the pages with %s in externalU
   const stack = new AsyncDisposableStack();
   let pagesOfRuns: string;
 
-  // Two crawls of one program would pass its rate limit.
+  // Each crawl gets its own instance, because two crawls would exceed one instance's rate limit.
   async function startApp(): Promise<string> {
     const directory = stack.use(await temporaryDirectory());
     const files = await writeSettings(directory.path, { externalUrl, exporter: { collectors: ["node"] } }, RUNBOOKS);

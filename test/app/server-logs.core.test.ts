@@ -22,7 +22,7 @@ describeWith(["openbao"], "the line with which a node has exited (P18)", () => {
   const get = async (path: string, person?: string) =>
     await (await fetch(fixture.app.address + path, { headers: person ? { "x-person": person } : {} })).text();
 
-  /** Returns what Slack got meanwhile. */
+  /** Starts `recover-cluster`, waits for its first task, and returns what was posted to Slack meanwhile. */
   async function runUntilTask() {
     const from = fixture.slack.messages().length;
     const id = await begin(fixture, { command: "runbook recover-cluster cluster=prod" });

@@ -31,7 +31,7 @@ async function checkout() {
 
 type Checkout = Awaited<ReturnType<typeof checkout>>;
 
-/** A file's time of change is coarser than a write, so this writes until it has moved. */
+/** Writes to the file until its change time differs, because that timestamp is too coarse to show every write. */
 async function edit(file: string): Promise<void> {
   const { ctimeMs } = await stat(file);
   do await writeFile(file, "2");
