@@ -9,7 +9,7 @@ import { assistantOf } from "../../src/people/access/person.ts";
 import { abortOpenRuns, assistantTokenOf, gateOf, pageAt, post } from "../web/sign-in-fixture.ts";
 import { startSignInFixture, startToGate, type SignInFixture } from "../web/sign-in-fixture.ts";
 
-/* The protocol's own client, with nothing but the tools. */
+/* These tests use the official MCP client, and reach sealwatch's assistant endpoint only through its tools. */
 jest.setTimeout(120_000);
 
 let fixture: SignInFixture;
