@@ -138,7 +138,8 @@ describe("a secret in any field that is read", () => {
         fc.asyncProperty(secrets, fc.boolean(), async (secret, isAdded) => {
           for (const field of fields) {
             const planted = withField(record, field, (old) => plant(old, secret, isAdded)) as Call;
-            // Between a success and a failure, so that their difference is kept too.
+            // The planted records are mixed with a success and a failure, so that the stored difference between them is
+            // checked too.
             const output = await everyOutputOf([planted, record, planted, planted, planted, denied(record)]);
             expect([field.join("."), findLeak(output, secret)]).toEqual([field.join("."), undefined]);
           }

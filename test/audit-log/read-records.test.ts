@@ -19,7 +19,7 @@ function recordOf(name: string, padding = ""): Record<string, unknown> {
 
 const lineOf = (name: string, padding?: string): string => JSON.stringify(recordOf(name, padding));
 
-/** Characters of three bytes, so that most cuts lie inside one. */
+/** Three-byte characters, so that most chunk boundaries fall inside a character. */
 const LONG = "€".repeat(40_000);
 const LINES = [lineOf("first"), lineOf("long", LONG), lineOf("last", 'a "quote", a } and a \\')];
 const RECORDS = LINES.map((line) => JSON.parse(line) as object);

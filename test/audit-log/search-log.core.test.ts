@@ -49,7 +49,7 @@ async function search(
   options: Partial<SearchOptions> = {},
 ): Promise<LogSearchResult> {
   const text = Buffer.concat(lines.map((line) => Buffer.concat([Buffer.from(line), Buffer.from("\n")])));
-  // In pieces of odd size, so that lines lie across them.
+  // The chunks have an odd size, so that lines span several chunks.
   const stdin = (async function* () {
     for (let at = 0; at < text.length; at += 97) yield await Promise.resolve(text.subarray(at, at + 97));
   })();
