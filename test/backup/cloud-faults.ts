@@ -19,13 +19,13 @@ export type Cloud = {
   readonly endpoint: string;
   readonly bucket: string;
   readonly at: (endpoint: string, more?: { limits?: CloudLimits; proxies?: ProxyVariables }) => BackupStorage;
-  /** The entry of `backups` for it, and the variables that this names. */
+  /** Returns the storage's entry under `backups`, and the environment variables that the entry refers to. */
   readonly entry: (endpoint: string) => { readonly backup: object; readonly env: Record<string, string> };
   /** Responds with an error in the service's own form, whose text is `said`. */
   readonly refuse: (response: ServerResponse, status: number, said: string) => void;
   /** Responds with an empty page of a listing that goes on. */
   readonly page: (response: ServerResponse, next: string) => void;
-  /** What a write needs. */
+  /** The permission that a write needs. The error for a 403 must name it. */
   readonly right: string;
 };
 
@@ -49,7 +49,7 @@ export async function failureOf(work: Promise<unknown>): Promise<FailureError> {
   return error;
 }
 
-/** What Google's and Azure's storage do alike when the server or the way to it fails. */
+/** Tests that Google's and Azure's storage behave alike when the server or the network fails. */
 export function cloudFaults(open: () => Promise<Cloud>): void {
   describe("in the middle of an upload", () => {
     midUpload(open);
@@ -260,7 +260,7 @@ function misbehaving(open: () => Promise<Cloud>): void {
     );
   });
 
-  /** Sends the headers of a whole object, and its first bytes. */
+  /** Sends the headers of a complete object and only its first bytes, and then calls `then`. */
   const begins =
     (then: (response: ServerResponse) => void): Interceptor =>
     (_request, response) => {

@@ -52,7 +52,7 @@ type RecordedRequest = {
   readonly form: URLSearchParams;
 };
 
-/** As Entra ID issues it, but for the signature. */
+/** Builds a token like those of Entra ID, but without a valid signature. */
 function azureToken(): string {
   const now = Math.floor(Date.now() / 1000);
   const claims = {
@@ -162,7 +162,7 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
   beforeEach(() => void (requests = []));
   afterAll(async () => await resources.disposeAsync());
 
-  /** Gives the result of each step. Whatever else an SDK prints would be among them. */
+  /** Returns one line for each step's result. Anything else that an SDK prints would appear as extra lines. */
   const runSteps = async (
     destination: object,
     steps: string,

@@ -14,7 +14,7 @@ const never = new AbortController().signal;
 const list = async (directory: string): Promise<BackupListing> =>
   await createDirectoryDestination({ name: "nfs", directory, suffix: ".snap" }).list(never);
 
-/** Writes a file of so many bytes, so many minutes after now. */
+/** Writes a file of `bytes` bytes, with a modification time `minutes` from now. */
 async function put(directory: string, name: string, { bytes = 2000, minutes = 0 } = {}): Promise<void> {
   const file = path.join(directory, name);
   await writeFile(file, "x".repeat(bytes));

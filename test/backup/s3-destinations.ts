@@ -18,7 +18,7 @@ import { MOTO_KEYS } from "../support/moto.ts";
 /** The smallest part that S3 takes. */
 export const PART_BYTES = 5 * 1024 * 1024;
 
-/** What is written in two parts. */
+/** A size that is uploaded in two parts. */
 export const LARGE = { largeBytes: PART_BYTES + 1_000_000 };
 
 export function keysOf({ accessKeyId, secretAccessKey }: typeof MOTO_KEYS): S3Options["readCredentials"] {

@@ -85,7 +85,8 @@ describeWith(["seaweedfs"], "a bucket of SeaweedFS", () => {
       const before = proxy.asked();
 
       expect(await fixture.list(options.signal)).toEqual(await full.list(options.signal));
-      // The last keys, the pointer, and both ends of the eight new objects.
+      // One request for the last keys, one for the pointer, and two for each of the eight new objects (its start and
+      // its end).
       expect(proxy.asked() - before).toBe(2 + 2 * 8);
     }, 600_000);
   });

@@ -69,7 +69,7 @@ describeWith(["moto"], "a bucket of a real S3 server", () => {
     expect(previous).toBeUndefined();
   });
 
-  // The last, because moto checks credentials from here on.
+  // This test must come last, because it makes moto check credentials from then on.
   it("says why it is denied, takes new keys with the next listing, and repeats no key", async () => {
     const bucket = await newBucket();
     const user = await moto.createUser();

@@ -76,7 +76,7 @@ describeOnBoth(["vault", "openbao"], "scheduled verification beside a real clust
     expect(verified).toMatch(/^sealwatch_backup_verification_result\{.*result="verified"\} 1$/mu);
     expect(verified).toMatch(/^sealwatch_backup_seal_info\{.*seal_type="shamir".*\} 1$/mu);
     const atRisk = valueIn(written, "sealwatch_backup_writes_at_risk");
-    // The server may have written something of its own meanwhile.
+    // The count is a range, because the server may have made writes of its own meanwhile.
     expect(atRisk).toBeGreaterThanOrEqual(25);
     expect(atRisk).toBeLessThan(35);
 

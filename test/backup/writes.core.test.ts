@@ -131,7 +131,7 @@ async function serveInterfering(server: string, isHit: (request: IncomingMessage
   return await serveHttp((response, request) => void handle(response, request));
 }
 
-/** Real servers repeat the access key id and what was signed. */
+/** Responds with an error that repeats the access key ID and the signed data, as real servers do. */
 const say =
   (status: number, code: string): Interfere =>
   (response, { headers }) =>

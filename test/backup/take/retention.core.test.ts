@@ -16,7 +16,7 @@ const DAMAGE = {
   zeroed: (content: Buffer) => Buffer.alloc(content.length),
 };
 
-/** Destinations that share one bucket. A turn gives its error, or undefined. */
+/** Creates destinations that share one bucket. Running a job returns its error, or undefined. */
 function createFixture(...destinations: RetentionRules[]) {
   const [bucket, { source, node }, { logger, lines }] = [createBucket(), createSource(), createLog()];
   const parts = new Map(destinations.map(({ destination }) => [destination, jobIn(bucket.storage)]));
