@@ -59,7 +59,7 @@ describeWith(["etcd", "kube-apiserver", "openssl", "vault", "openbao"], "the pri
     return ((await api.admin("POST", path, { spec: { audiences } })) as { status: { token: string } }).status.token;
   }
 
-  /** Runs it as an administrator whose servers are outside of Kubernetes. */
+  /** Runs the script as an administrator would, for Vault servers outside of Kubernetes. */
   async function run(script: string, cluster: OpenBaoCluster, kubernetesHost: string): Promise<void> {
     await using directory = await temporaryDirectory();
     const at = (name: string): string => join(directory.path, name);
@@ -115,7 +115,8 @@ describeWith(["etcd", "kube-apiserver", "openssl", "vault", "openbao"], "the pri
     expect(await logIn("sealwatch", await tokenOf("sealwatch"))).toMatchObject({ policies: ["default", "sealwatch"] });
     expect(await logIn("sealwatch", await tokenOf("vault"))).toEqual({ statusCode: 403 });
 
-    // A second run adds the operator and an audience. The login below proves that it left the method's host alone.
+    // The second run adds the operator and an audience. The login below proves that it did not change the auth method's
+    // host.
     const minting = { ...configured, operator: { auth: login("sealwatch-operator", { jwtFile }) } };
     await run((await print(minting, [...ACCOUNT, "--audience", "vault"])).out, cluster, "https://127.0.0.1:1");
     expect(await logIn("sealwatch", await tokenOf("sealwatch"))).toEqual({ statusCode: 403 });

@@ -11,14 +11,14 @@ import { isRunning } from "../support/is-running.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
-/* The real program and real signals: nothing of it stays, neither a file nor a process. */
+/* Sends real signals to the real program, and expects it to leave no file and no process behind. */
 
 const PROGRAM = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
 const LONG_MS = 120_000;
 
 async function start(directory: string, args: readonly string[], until: string): Promise<ChildProcess> {
   const child = spawn(process.execPath, [PROGRAM, ...args], {
-    // The cache of compiled code is for the next start: it stays, in its usual place.
+    // The compile cache is meant to outlive the process, so it is kept outside of the directory that must end up empty.
     env: { PATH: process.env["PATH"], TMPDIR: directory, NODE_COMPILE_CACHE: join(tmpdir(), "node-compile-cache") },
     stdio: ["ignore", "pipe", "inherit"],
   });
@@ -103,7 +103,7 @@ describeWith(["openbao", "openssl"], "sealwatch demo with a real cluster", () =>
         ["demo", "--port=0", "--vault-bin", requireBinary("openbao")],
         "or Ctrl-C",
       );
-      // The process that reads the runbooks is one of its children too, for a moment.
+      // For a moment, the process that reads the runbooks is a fourth child.
       const servers = await waitFor("its three servers alone", async () => {
         const children = await childrenOf(demo.pid ?? 0);
         return children.length === 3 ? children : undefined;
@@ -124,7 +124,7 @@ describe("sealwatch serve, when it is stopped while it reads the runbooks", () =
       const config = join(directory.path, "sealwatch.json");
       const clusters = [{ name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:1" }] }];
       const settings = { listen: "127.0.0.1:0", store: { path: "sealwatch.db" }, clusters };
-      // The shipped runbooks alone need no process.
+      // A runbook directory is needed, because the shipped runbooks alone are loaded without a child process.
       await writeFile(config, JSON.stringify({ ...settings, runbooks: { directories: [directory.path] } }));
       const server = spawn(process.execPath, [PROGRAM, "serve", "--config", config], { stdio: "ignore" });
       const reader = await waitFor("the process that reads", async () => {
@@ -132,7 +132,7 @@ describe("sealwatch serve, when it is stopped while it reads the runbooks", () =
         const command = await readFile(`/proc/${pid}/cmdline`, "utf8");
         return command.includes("runbooks-process") ? pid : undefined;
       });
-      // Frozen, it cannot end by itself.
+      // Freezes the child, so that it cannot exit by itself.
       process.kill(reader, "SIGSTOP");
 
       expect(await end(server, "SIGTERM")).toBe(0);

@@ -39,7 +39,7 @@ describeWith(["prometheus", "alertmanager"], "doctor beside a real Prometheus an
     return path;
   };
 
-  /** The example, in which every other receiver is the pager. */
+  /** Starts Alertmanager with the example's routes. Every receiver except `sealwatch` leads to the pager. */
   const startRouting = async ({ routes = EXAMPLE.route.routes, hook = {}, to = fixture } = {}) => {
     const ours = {
       url: `${to.app.address}/alertmanager`,

@@ -80,7 +80,7 @@ export function activeNode(probe: Partial<NodeProbe> = {}, rest: Partial<Omit<No
   );
 }
 
-/** What a good token's questions gave, with changes. */
+/** The result of examining a valid token, with overrides. */
 export function tokenExam(changes: Partial<TokenExam> = {}): TokenExam {
   return {
     token: {

@@ -81,7 +81,7 @@ describe("rules", () => {
   });
 });
 
-/** A problem of each rule. */
+/** For each doctor rule, the name of one problem that the rule reports. */
 const NAMES: Readonly<Record<string, string>> = {
   sealed: "sealed-node",
   identity: "foreign-node",
@@ -96,7 +96,7 @@ const withUuids = ["vault-0", "vault-1", "vault-2"].map((host, index) => ({
   voter: true,
 }));
 
-/** A problem that is there in every observation, at vault-1. */
+/** Defines a problem that is always found at vault-1. */
 const problemCalled = (name: string, severity: Problem["severity"] = "critical"): Problem =>
   defineProblem({
     name,

@@ -15,7 +15,7 @@ export async function writeColleagues(directory: string) {
   for (const { token } of people) await writeFile(token.file, newPersonalToken().reveal());
   return {
     access: { people, groups: [{ name: "guests" }] },
-    // What is open to visitors must not open the reports.
+    // Anonymous visitors may see everything else, but they must still be denied the reports.
     signIn: { sessionKey: { env: "SESSION_KEY" }, anonymous: "everything" },
   };
 }

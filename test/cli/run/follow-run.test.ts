@@ -274,7 +274,7 @@ async function untilAborted(signal: AbortSignal): Promise<undefined> {
   return undefined;
 }
 
-/** Follows a run in the state that the commands lead to; `after` is where an accepted answer leads. */
+/** Follows a run in the state that `commands` produce. `after` produces the state that follows an accepted answer. */
 function follow(
   commands: readonly RunCommand[],
   ask?: Io["ask"],

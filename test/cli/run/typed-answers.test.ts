@@ -33,7 +33,7 @@ const spellings = (text: string): readonly string[] => [
   `answer "${text}"`,
 ];
 
-/** The phrases that shipped questions dictate, read from their texts, and their options. */
+/** The phrases that shipped questions ask people to type, taken from the questions' texts and enum options. */
 const DICTATED = RUNBOOKS.flatMap((id) => allSteps({ runbook: readShipped(id).runbook, included: {} })).flatMap(
   ({ step }) => {
     if (!("ask" in step)) return [];

@@ -175,7 +175,7 @@ describe("sealwatch demo", () => {
       "the commands are seal, share and destroy, each with a node of prod: vault-0, vault-1, vault-2; or quit",
       "destroy vault-2: done",
     ]);
-    // Before the empty line, before and after the fault, after one share and after two.
+    // The node's state before the empty line, before the fault, after the fault, after one key share and after two.
     expect(states.slice(0, 5)).toEqual(["unsealed", "unsealed", "sealed", "sealed", "unsealed"]);
   });
 

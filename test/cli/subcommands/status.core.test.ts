@@ -36,7 +36,7 @@ describe("sealwatch status", () => {
     const { code, out } = await call(["status", "--config", files.config]);
     expect(code).toBe(1);
     expect(out).toMatch(/^prod: Down$/mu);
-    // One of three is no majority: it leads nobody.
+    // One node of three has no quorum, so vault-0 is not the leader.
     expect(out).toMatch(/^ {2}vault-0\s+standby /mu);
     expect(out).toMatch(/^ {2}vault-1\s+sealed\s+\S+\s+seal shamir: 1 of 2 key shares entered$/mu);
     expect(out).toMatch(/^ {2}vault-2\s+not listening\s.*connection refused/mu);
