@@ -32,13 +32,13 @@ export type NodeSketch =
       readonly health?: Partial<SysHealth>;
       readonly seal?: Partial<SysSealStatus>;
       readonly leader?: Partial<SysLeader>;
-      /** Other things that are seen of it, such as its certificate. */
+      /** Other observations of the node, such as its certificate. */
       readonly view?: ViewSketch;
     });
 
 type ViewSketch = Partial<Omit<NodeView, "contact" | "status" | "why">>;
 
-/** A certificate that is good for two months, and what differs. */
+/** A certificate that is valid for two more months, with overrides. */
 export const certificate = (differs: Partial<ListenerCertificate> = {}): ListenerCertificate => {
   const notAfter = differs.notAfter ?? NOW + 60 * 86_400_000;
   const good = { notBefore: NOW - 30 * 86_400_000, chainNotAfter: notAfter, nameMismatch: false, trusted: true };
@@ -47,7 +47,7 @@ export const certificate = (differs: Partial<ListenerCertificate> = {}): Listene
 
 /** What differs from three healthy nodes of HashiCorp's Vault of which vault-0 leads. */
 export type Sketch = {
-  /** By name; `vault-0`, `vault-1` and `vault-2` are there unless `only` says otherwise. */
+  /** The nodes by name. `vault-0`, `vault-1` and `vault-2` exist unless `only` lists other names. */
   readonly nodes?: Readonly<Record<string, NodeSketch>>;
   readonly only?: readonly string[];
   readonly leaderStatus?: LeaderStatus;
@@ -56,7 +56,7 @@ export type Sketch = {
   /** What each fact was at an earlier poll. */
   readonly last?: { readonly [F in FactName]?: Dated<Facts[F]> };
   readonly at?: number;
-  /** Default: as many as there are. */
+  /** Default: the number of nodes in the sketch. */
   readonly expectedNodes?: number;
   readonly formerId?: string;
 };
@@ -107,7 +107,10 @@ export function evaluateSketch(
   return evaluateCluster(problem === undefined ? PROBLEMS : [problem], buildClusterState(sketch), before).evaluation;
 }
 
-/** What one problem finds: the nodes (or `""` for the whole cluster), each with its detail. `undefined`: it cannot say. */
+/**
+ * Returns the nodes at which a problem is found, each with its detail. `""` stands for the whole cluster. Returns
+ * undefined if the problem cannot be evaluated.
+ */
 export function found(problem: Problem, sketch: Sketch = {}): readonly (readonly [string, string?])[] | undefined {
   const { problems, consequences, unknown } = evaluateSketch(sketch, { problem });
   if (unknown.length > 0) return undefined;
@@ -116,7 +119,7 @@ export function found(problem: Problem, sketch: Sketch = {}): readonly (readonly
   );
 }
 
-/** A warning that is always present, and whose name no code knows. */
+/** Defines a warning that is always found, under a name for which the code has no special case. */
 export function newProblem(traits: ProblemTraits): Problem {
   return defineProblem({
     name: "new",
@@ -129,7 +132,7 @@ export function newProblem(traits: ProblemTraits): Problem {
   });
 }
 
-/** A healthy voter as the leader lists it, and what differs. */
+/** A healthy voter as the leader lists it, with overrides. */
 export function member(node: string, differs: Partial<Member> = {}): Member {
   const identity = { id: node, node, address: `${node}:8201`, leader: node === "vault-0" };
   return { ...identity, voter: true, healthy: true, lastContactMs: 1000, ...differs };

@@ -5,7 +5,7 @@ import { defineProblem } from "../../src/diagnosis/evaluation/problem.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
 import { fakeCluster, NOW, type FakeClusterOptions } from "../exporter/cluster-fixture.ts";
 
-/** Is reported when writes wait. */
+/** A problem that is found while writes are waiting. */
 const waits = defineProblem({
   name: "waits",
   severity: "critical",

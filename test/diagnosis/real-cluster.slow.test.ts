@@ -12,7 +12,10 @@ import { blockTakeovers } from "../system/outages/audit-pipes.ts";
 import { leaveStandbysWithoutKey } from "../system/outages/cut-rotation.ts";
 import { restart } from "../system/outages/operator.ts";
 
-/** A removed node of HashiCorp's says so and serves nothing; OpenBao's goes on with its old data. */
+/**
+ * A removed HashiCorp Vault node reports its removal and serves nothing. An OpenBao node keeps running with its old
+ * data.
+ */
 const REMOVED: Readonly<Record<ServerProduct, string>> = { vault: "removed-node", openbao: "stale-node" };
 
 describeWith(["vault", "openssl"], "a real HashiCorp Vault", () => testIncidents("vault"));
@@ -51,7 +54,10 @@ function testIncidents(product: ServerProduct): void {
   /** The problems that have an alert, each with its node. */
   const namesOf = ({ problems }: Evaluation): readonly string[] =>
     problems.flatMap(({ name, node, alert }) => (alert === undefined ? [] : [[name, node ?? ""].join(" ").trim()]));
-  /** On a busy machine the cluster may be without a leader for a moment, and then some problems cannot be seen. */
+  /**
+   * Polls until these problems are found. On a busy machine the cluster may briefly lack a leader, which hides some
+   * problems.
+   */
   const untilThere = async (...wanted: readonly string[]): Promise<void> => {
     await waitFor(wanted.join(" and "), async () => {
       expect(namesOf(await poll())).toEqual(expect.arrayContaining([...wanted]));

@@ -12,7 +12,7 @@ function memoryAt(seconds: number, since: ClusterMemory["since"] = {}): ClusterM
   return { at: T0 + seconds * 1000, last: {}, since };
 }
 
-/** A store that counts, and the memory of a program that uses it. */
+/** Creates a store that records each save, and the diagnosis memory that uses this store. */
 function startFixture() {
   const time = createManualTime();
   const { diagnoses } = createMemoryStore();

@@ -8,7 +8,7 @@ import { tailor } from "../../../src/lib/cluster-setup.ts";
 import { siteOf } from "../../../src/lib/site.ts";
 import { buildClusterState, member, type NodeSketch } from "../cluster-state.ts";
 
-/** What a cluster with this trait must never be told. */
+/** For each trait of a cluster, the words that must never appear in its advice. */
 const FOREIGN = {
   shamir: /KMS|auto-unseal|recovery key/iu,
   transit: /key share|shamir/iu,

@@ -110,7 +110,9 @@ export function createTraffic(settings?: UsageSettings) {
         add(...(typeof calls === "function" ? calls(index) : calls));
       }
     },
-    /** The new process reads the last records again, or some of them. */
+    /**
+     * Simulates a restart. The new process reads the last `reread` records again, or only those that `isRead` selects.
+     */
     restart: async (reread: number, isRead = (_index: number) => true) => {
       await activity.sync(records);
       activity = open();

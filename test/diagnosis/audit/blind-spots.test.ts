@@ -20,7 +20,7 @@ function trafficOf(...minutes: readonly (readonly Call[])[]) {
   return traffic;
 }
 
-/** Without `ofMetrics`, they cannot be read. */
+/** `ofMetrics` supplies the findings from the metrics. Without it, the metrics count as unreadable. */
 function evaluate(audit: AuditEvidence, ofMetrics?: Record<string, Finding[]>) {
   const problems = PROBLEMS.filter(({ name }) => CLIENT_PROBLEMS.includes(name)).map((problem) =>
     ofMetrics ? { ...problem, needs: [], find: () => ofMetrics[problem.name] ?? [] } : problem,

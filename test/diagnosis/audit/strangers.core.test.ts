@@ -31,7 +31,7 @@ const changeRole = (role: string) => write(`auth/jwt/role/${role}`, { token_ttl:
 const withToken = (token: string | undefined, base: Call): Call =>
   invalidToken({ ...base, request: { ...base.request, client_token: token && hashed(token) } });
 
-/** What can be sent without a credential, by the number of the attempt. */
+/** Requests that anyone can send without a credential. Each function takes the number of the attempt. */
 const STRANGERS: readonly ((turn: number) => Call)[] = [
   () => guess("builder"),
   (turn) => guess(ROLES[turn % 3] ?? ""),

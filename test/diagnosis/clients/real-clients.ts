@@ -58,7 +58,7 @@ export async function writeClients({ configFile }, clients) {
   await writeFile(configFile, stringify(config));
 }
 
-/** Sets `clients`, and starts sealwatch again with the policy that it prints then. */
+/** Sets `clients`, and restarts sealwatch with a token that has the policy printed for that configuration. */
 export async function reconfigure(fixture, clients) {
   const start = await fixture.stopApp();
   await writeClients(fixture, clients);

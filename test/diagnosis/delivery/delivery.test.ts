@@ -38,7 +38,9 @@ function contextOf(objects, events, at) {
   return { requests: { readUnless }, at, attempt: async (read) => await read };
 }
 
-/** One poll, from the API's objects to the problems. The first object's tool is the configured one. */
+/**
+ * Runs one poll, from the Kubernetes objects to the problems. The first object's kind decides which tool is configured.
+ */
 async function poll(objects, { at = NOW, events = [], available = 1, unread = [], before, nodes, ...more } = {}) {
   const context = contextOf(objects, events, at);
   const tool = objects[0].kind.startsWith("Vault") ? "secretsOperator" : "externalSecrets";

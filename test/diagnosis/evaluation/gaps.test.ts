@@ -11,7 +11,10 @@ import { buildClusterState } from "../cluster-state.ts";
 const noLeader = await findActiveNode("prod", [], {}).then(toFailure, toFailure);
 const oneAddress = toFailure(outOfReach("vault-0", "sys/metrics"));
 
-/** One of the two problems needs the members, and the other is in doubt without them. */
+/**
+ * Evaluates two problems while the member list is unknown. One requires the list, and the other is uncertain without
+ * it.
+ */
 function withoutMembers(unknown: Failure): Evaluation {
   const base = buildClusterState();
   const facts = { ...base.facts, members: { unknown } };

@@ -1,7 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
 import { buildClusterState, type Sketch } from "../cluster-state.ts";
 
-/** A standby that lost its leader: HashiCorp's say so after some seconds, and go on naming it. */
+/**
+ * A standby that has lost its leader. HashiCorp Vault reports that after some seconds, but keeps naming the old leader.
+ */
 const ALONE = { health: { statusCode: 474, haConnectionHealthy: false, heartbeatAgeMs: 20_000 } };
 const NAMES_NOBODY = { ...ALONE, leader: { leaderAddress: "" } };
 

@@ -5,12 +5,12 @@ import { FailureError } from "../../../src/lib/failure.ts";
 import { responseFailure } from "../../../src/vault/response-failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 
-/** Polls a leader whose audited read takes so long, and waits 3 s for it. */
+/** Polls a leader whose audited read takes `tookMs`. The poll waits 3 s for that read. */
 async function resultAfter(tookMs: number, before?: Omit<AuditingStatus, "leader">, healthMs = 5) {
   return (await poll(tookMs, { before, healthMs })).answer;
 }
 
-/** With `logins`, sealwatch logs in by itself, and has done that so often. */
+/** `logins` is the number of logins that sealwatch has made. It is set only if sealwatch logs in by itself. */
 async function poll(tookMs: number, { before, healthMs = 5, logins, anonymousMs = 2 }) {
   let now = 0;
   const read = async ({ token }, { timeoutMs }: { timeoutMs: number }) => {

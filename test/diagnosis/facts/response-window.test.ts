@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/facts/fact.ts";
 import { answers, updateResponseWindow, type ResponseWindow } from "../../../src/diagnosis/facts/requests.ts";
 
-/** Polls a leader every ten seconds. It sends ten responses between two polls. */
+/** Polls a leader every ten seconds. The leader sends ten responses between two polls. */
 function windowAfter(polls: number): ResponseWindow {
   let seen: ResponseWindow | undefined;
   for (let poll = 0; poll <= polls; poll += 1)

@@ -53,7 +53,7 @@ const nodesWith = (problem, { problems }) => problems.filter(({ name }) => name 
 const allows = (evaluation, kind, nodes, more = {}) =>
   objectToInstruction(evaluation, { kind, nodes, outage: false, begun: false, ...more }) === undefined;
 
-/** The problems whose advice has this node come back with its data. */
+/** Returns the problems whose advice is to bring this node back with its existing data. */
 function bringingBack(node, { problems, consequences }) {
   return [...problems, ...consequences]
     .filter((found) => (found.node ?? node) === node)

@@ -149,7 +149,10 @@ const CLUSTER_STATE = fc.tuple(fc.tuple(NODE, NODE, NODE), FACTS, fc.nat(3)).map
 
 const BANNED_AS = { wipe: "restart", stop: "restart" };
 
-/** The orders on screen that another problem on screen forbids, or that leave fewer than two unsealed nodes. */
+/**
+ * Returns the displayed instructions that another displayed problem forbids, or that would leave fewer than two
+ * unsealed nodes.
+ */
 function contradictions({ problems, nodes }) {
   const open = nodes.filter(({ status }) => status?.state === "active" || status?.state === "standby");
   return problems.flatMap((found) => {

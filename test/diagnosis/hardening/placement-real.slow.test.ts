@@ -21,7 +21,7 @@ describeOnBoth(["vault", "openbao", "etcd", "kube-apiserver"], "the hardening po
 
   beforeAll(async () => {
     const { path } = stack.use(await temporaryDirectory());
-    // Only OpenBao has lasting non-voters.
+    // Only OpenBao has permanent non-voters.
     const size = product === "vault" ? ({ nodes: 3 } as const) : ({ nodes: 5, nonVoters: 2 } as const);
     server = stack.use(await openBaoForTest({ product, ...size, tls: false }));
     checked = await prepareCheck(server, path);

@@ -3,7 +3,7 @@ import { readNodes } from "../../../src/diagnosis/hardening/read-nodes.ts";
 import type { NodeProbe } from "../../../src/diagnosis/observation/probe-nodes.ts";
 import type { Endpoint } from "../../../src/vault/endpoint.ts";
 
-/** A pod's responses: all have the same listener, as in the Helm chart. */
+/** A pod that responds. All pods have the same listener, as in the Helm chart. */
 function respondingNode(state: NodeProbe["state"], hostname: string, tls_disable: unknown = 0): NodeProbe {
   const listeners = [{ type: "tcp", config: { address: "[::]:8200", tls_disable } }];
   const data = { listeners, host: { hostname }, memory: { total: 1, available: 1 } };

@@ -1,6 +1,6 @@
 import type { LatencyFacts, LeaderMetrics, TimeSpent } from "../../../src/diagnosis/latency/measurements.ts";
 
-/** So many of something that took so long each. */
+/** The time spent on `count` operations of `ms` milliseconds each. */
 export function times(count: number, ms: number): TimeSpent {
   return { count, ms: count * ms };
 }
@@ -27,7 +27,7 @@ export const CALM: LeaderMetrics = {
   residentBytes: 1.4e8,
 };
 
-/** What was measured of a healthy cluster, with other work and other facts where a test says so. */
+/** The measurements of a healthy cluster, with overrides for the leader's metrics and the other facts. */
 export function measured(work: Partial<LeaderMetrics> = {}, facts: Partial<LatencyFacts> = {}): LatencyFacts {
   return {
     seconds: 5,

@@ -5,7 +5,7 @@ import { createReads } from "../../../src/exporter/cluster-reads.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 
-/** It stands still, so the survivor's last heartbeat stays fresh. */
+/** The clock is fixed, so that the survivor's last heartbeat stays fresh. */
 const clock = { now: () => Date.UTC(2026, 10, 22) };
 
 async function pollNodes(nodes) {

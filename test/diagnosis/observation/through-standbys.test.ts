@@ -12,7 +12,7 @@ const OPENBAO = { hasVaultOnlyKeys: false, haConnectionHealthy: undefined, heart
 
 const hasAlert = ({ alert }) => alert !== undefined;
 
-/** In the list of requests that are served, it makes `sys/health` of the standbys time out too. */
+/** Add this marker to `succeeding` to make the standbys' `sys/health` fail too. */
 const SLOW_LINK = "slow link";
 
 /** Reads in which only these requests, as `NODE PATH` or `PATH`, are served. */
@@ -100,7 +100,7 @@ describe.each([
 });
 
 describe("standbys that may not reach the leader", () => {
-  /** On OpenBao, where the leader's autopilot has not heard from some. */
+  /** Polls an OpenBao cluster whose leader's autopilot has not heard from the nodes in `unheard`. */
   async function tried(unheard: readonly string[], succeeding: readonly string[], reason?: FailureReason) {
     const nodes = { "vault-1": { health: OPENBAO }, "vault-2": { health: OPENBAO } };
     const servers = ["vault-0", "vault-1", "vault-2"].map((id) => ({

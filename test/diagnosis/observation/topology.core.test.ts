@@ -137,7 +137,10 @@ it.each(LEADERLESS)("seed %i: status and checks agree on what brings a leader ba
   expect(isDrafted).toBe(!wasEnough && setting.storage === "raft" && stopped.length < setting.nodes);
 });
 
-/** Vault's standbys list no members without a leader, and a runbook test remembers none: only Enterprise has non-voters there. */
+/**
+ * The test uses OpenBao. Vault's standbys list no members without a leader, and a runbook test has no remembered
+ * members. On Vault, only Enterprise has non-voters.
+ */
 function runbookTestOf(seed: number) {
   const { setting, sealed, stopped, unsealingHelps } = generateCluster(seed);
   const startsFirst = stopped.length > 0 && !unsealingHelps && sealed.length + stopped.length < setting.nodes;

@@ -1,4 +1,7 @@
-/* Plays what real servers counted for a batch of requests (test/fixtures/outcomes) again and again, as their leader. */
+/*
+ * Simulates a leader's metrics by replaying the counters that real servers recorded for batches of requests
+ * (test/fixtures/outcomes).
+ */
 import { readFileSync } from "node:fs";
 import { DIAGNOSIS_NATIVE } from "../../../src/diagnosis/diagnosis.ts";
 import { outcomes } from "../../../src/diagnosis/facts/outcomes.ts";

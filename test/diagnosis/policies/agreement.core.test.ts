@@ -72,7 +72,7 @@ describeOnBoth(["vault", "openbao"], "the policy evaluator", (product) => {
       });
       const rules = rulesOf(policies, hasEntity ? identity : "none", Date.now()).filter(({ applies }) => applies);
       for (const path of paths) {
-        // The endpoint evaluates every path as a list.
+        // The capabilities endpoint evaluates every path as if it were a LIST request.
         const held = mergeCapabilities(findDecidingRules(rules, { path: namespace + path, isList: true, product }));
         const [ours, theirs] = [held.length === 0 ? ["deny"] : held, data[path]].map((each) => each.toSorted().join());
         if (ours !== theirs) disagreements.push({ path, ours, theirs, hasEntity, sources });
@@ -91,7 +91,7 @@ describeOnBoth(["vault", "openbao"], "the policy evaluator", (product) => {
       needsSudo(path.slice(1).replaceAll(/\{\w+\}/gu, "x")) === isProtected ? [] : `${path} ${isProtected}`,
     );
 
-    // OpenBao checks these three outside its table.
+    // OpenBao requires sudo for these three paths without listing them as root-protected.
     expect(wrong.filter((each) => !/(?:revoke-orphan|seal|step-down) false$/u.test(each))).toEqual([]);
   });
 });

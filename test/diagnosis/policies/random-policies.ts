@@ -24,7 +24,7 @@ function randomSettings(dice: Dice): object {
   return { capabilities: [...CAPABILITIES.filter(() => dice.chance(0.3)), ...(dice.chance(0.08) ? ["deny"] : [])] };
 }
 
-/** In one of the ways in which people write them. */
+/** Generates a random policy, in one of the formats that people use. */
 export function randomPolicy(dice: Dice, templates: readonly string[] = []): string {
   const stanzas = Array.from({ length: dice.between(1, 8) }, () => ({
     path: randomPattern(dice, templates),

@@ -39,7 +39,7 @@ const BACKEND: Work = { route_update_auth_ldap_: [1, 400] };
 const SCRAPE_MS = 15_000;
 const times = (count: number, work: Work = {}): readonly Work[] => Array.from({ length: count }, () => work);
 
-/** Scrapes a leader after each of these intervals, the first of which sealwatch sees at `watchedFrom`. */
+/** Scrapes a leader after each of these intervals. sealwatch sees only the scrapes from index `watchedFrom` on. */
 function scrape(intervals: readonly Work[], watchedFrom = 0): readonly Latency[] {
   const totals = new Map<string, number>();
   const readings: Latency[] = [];

@@ -32,7 +32,7 @@ const reopening = (outcome: string, at = NOW): RecordedRun =>
   run({ id: "run-2", startedBy: "carol", outcome, procedures: [{ procedure: "reopening", at }] });
 const SEAL = calling("vault.seal-cluster");
 
-/** Without runs, the store cannot be read. */
+/** If `recorded` is undefined, reading the store fails. */
 async function poll(
   sketch: Sketch,
   recorded: readonly RecordedRun[] | undefined,

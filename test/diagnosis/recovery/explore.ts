@@ -23,20 +23,20 @@ import { diagnose, observe } from "./observe.ts";
 import { obey } from "./operator.ts";
 
 export type Search = Setup & {
-  /** How many more faults may happen, at any moments of the recovery. */
+  /** How many more faults may happen. Each can happen at any moment of the recovery. */
   readonly faults: number;
   readonly intent?: Intent;
-  /** Sees the model through the real diagnosis, whose guards must allow every step. */
+  /** Observes the model through the real diagnosis, whose guards must allow every step. */
   readonly diagnosed?: boolean;
-  /** People do not try to start a node that they know to be lost, but say so. */
+  /** People report a node that they know to be lost, instead of trying to start it. */
   readonly knowsLosses?: boolean;
-  /** Limits the states at the start. */
+  /** Selects the states from which the search starts. */
   readonly from?: (model: Model) => boolean;
   /** Replaces a step, to show that the search finds bad advice. */
   readonly plant?: (step: RecoveryStep) => readonly RecoveryStep[];
 };
 
-/** A model with what follows from it alone. Many positions share one, so each part is computed once. */
+/** A model and the values that depend only on it. Many positions share a model, so these values are computed once. */
 type KnownModel = {
   readonly id: number;
   readonly model: Model;
@@ -79,7 +79,7 @@ export function explore(search: Search): { readonly states: number; readonly kin
         return [after, name];
       }),
     ));
-  /** The run after the cluster has changed. `otherwise` is how a step ends that is still pending. */
+  /** Advances the run after the cluster has changed. `otherwise` is the outcome to use if the step is still pending. */
   const react = ({ known, history }: Position, answer?: Outcome, otherwise?: Outcome): Position => {
     const { state } = known;
     const outcome = answer ?? (progressOf(state, intent, history) === "pending" ? otherwise : "withdrawn");
@@ -143,7 +143,9 @@ function nodeFaults({ hasLogs }: Setup, index: number): readonly Fault[] {
   ]);
 }
 
-/** Of standbys with the same state and data, one stands for all. */
+/**
+ * Lists the faults that can happen next. Of several standbys with the same state and data, only the first gets faults.
+ */
 function everyFault({ setup, nodes, leader, writes }: Model): readonly Fault[] {
   const keys = nodes.map((node, index) =>
     JSON.stringify([node, index === leader, [node.members, node.voters, ...writes].map((mask) => has(mask, index))]),
@@ -155,8 +157,8 @@ function everyFault({ setup, nodes, leader, writes }: Model): readonly Fault[] {
 }
 
 /**
- * One fault or none on each node, with writes in between, so the nodes' data differ. Beyond three nodes, only one order
- * of each combination: the removals first, because they need a leader.
+ * Lists the start states. Each node gets at most one fault, with writes in between so that the nodes' data differ. With
+ * more than three nodes, each combination is tried in only one order. Removals come first, because they need a leader.
  */
 function everyState({
   voters,
@@ -181,7 +183,10 @@ function everyState({
   ]);
 }
 
-/** A new run does not know that the last one was still to take a snapshot. */
+/**
+ * Checks that the recovery may end at this step. A new run is excused for a missing snapshot, because it cannot know
+ * that the previous run had yet to take one.
+ */
 function isEnd(model: Model, { kind, subject, nodes }: RecoveryStep, isNewRun: boolean): boolean {
   const isHidden = model.setup.platform === "balancer";
   const members = model.nodes.filter((_node, index) => has(model.listed.members, index));
@@ -196,7 +201,7 @@ function isEnd(model: Model, { kind, subject, nodes }: RecoveryStep, isNewRun: b
   return kind === "done" || kind === "restore" || (kind === "ask-continue" && isForPeople);
 }
 
-/** These cannot help a node while its error stands. */
+/** These steps cannot help a node until its error is fixed. */
 const FUTILE: readonly StepKind[] = ["wait", "start", "unseal", "restart", "test-kms", "ask-lost"];
 
 function checkCauseFirst({ nodes }: Model, step: RecoveryStep, { errors }: History): void {
@@ -206,7 +211,8 @@ function checkCauseFirst({ nodes }: Model, step: RecoveryStep, { errors }: Histo
     nodes[indexOf(name)].hasError === true &&
     nodes[indexOf(name)].disk === "intact" &&
     errors.every(({ node }) => node !== name);
-  // Another node of the step may still need the KMS tested, and so does one that runs.
+  // A KMS test is futile only if all of its nodes are stopped and have an error. Any other node may still need the
+  // test.
   const isIgnored =
     step.kind === "test-kms"
       ? step.nodes.length > 0 && step.nodes.every((name) => stands(name) && nodes[indexOf(name)].process === "stopped")

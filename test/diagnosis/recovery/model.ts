@@ -1,4 +1,4 @@
-/* A cluster as it really is, which knows nothing of sealwatch. Sets of nodes are bit masks. */
+/* A model of a cluster's true state, independent of sealwatch. Sets of nodes are bit masks. */
 
 export type Setup = {
   readonly voters: number;
@@ -12,30 +12,36 @@ export type Setup = {
 
 export type ModelNode = {
   process: "stopped" | "sealed" | "unsealed" | "frozen";
-  /** `dead`: nobody can start it, but its data is intact, and it may return. `partial`: it joined, and got no data. */
+  /**
+   * `dead`: nobody can start the node, but its data is intact and it may return. `partial`: it joined, but received no
+   * data.
+   */
   disk: "intact" | "empty" | "dead" | "partial";
   isCutOff: boolean;
-  /** Until people fix it, a stopped node exits at every start, a sealed one stays sealed, and another takes no part. */
+  /**
+   * Until people fix the error, a stopped node exits at every start, a sealed node stays sealed, and any other node
+   * takes no part in the cluster.
+   */
   hasError?: boolean;
-  /** The members, and the voters among them, according to its own data. */
+  /** The raft members according to this node's own data. `voters` is the subset that votes. */
   members: number;
   voters: number;
   /** Each `peers.json` begins a new raft cluster, whose nodes do not vote with the others. */
   lineage: number;
-  /** The nodes in a `peers.json` that it has not read yet. */
+  /** The nodes listed in a `peers.json` that this node has not read yet. */
   file: number;
 };
 
 export type Model = {
   readonly setup: Setup;
   nodes: ModelNode[];
-  /** `unnoticed`: it fails, and no leader has tested it since. */
+  /** `unnoticed` means that the KMS is failing, and that no leader has tested it since. */
   kms: "works" | "unnoticed" | "reported";
   /** -1 if there is none. */
   leader: number;
   /** For each acknowledged write, the nodes that have it. */
   writes: number[];
-  /** What the last leader listed, which is all that an observer knows of the members. */
+  /** The members that the last leader listed. An observer knows nothing else about the membership. */
   listed: { members: number; voters: number };
   recoveries: number;
   hasSnapshot: boolean;
@@ -60,7 +66,9 @@ export function healthyModel(setup: Setup): Model {
   return { setup, nodes, kms: "works", leader: 0, writes: [listed.members], listed, recoveries: 0, hasSnapshot: true };
 }
 
-/** Returns the cluster after a change, once it has elected a leader if it can, and that has taken a write. */
+/**
+ * Returns the cluster after a change. If it can elect a leader, it has done so, and that leader has replicated a write.
+ */
 export function changed(before: Model, change: (model: Model) => void): Model {
   const model = { ...before, nodes: before.nodes.map((node) => ({ ...node })) };
   change(model);
@@ -161,7 +169,7 @@ export const LOGGED_FAULTS: typeof NODE_FAULTS = {
   "keeps logging an error": breaks("unsealed"),
 };
 
-/** Each leaves the model as it is where it cannot happen. */
+/** A fault that cannot happen to the node in its current state leaves the model unchanged. */
 export const NODE_FAULTS: Readonly<Record<string, (model: Model, index: number) => void>> = {
   crashes: stop,
   "is sealed": ({ nodes }, index) => {
@@ -194,7 +202,8 @@ export const NODE_FAULTS: Readonly<Record<string, (model: Model, index: number) 
   },
   returns: (model, index) => {
     const node = model.nodes[index];
-    // No advice is quick enough for a quorum of old nodes that starts and unseals by itself.
+    // An old node does not return if it would form a quorum of old nodes by itself, because no advice could prevent
+    // that in time.
     const hasPeer = model.nodes.some(({ lineage, process }) => lineage === node.lineage && process === "unsealed");
     if (node.disk !== "dead" || (node.lineage < model.recoveries && (hasPeer || node.voters === bit(index)))) return;
     node.disk = "intact";

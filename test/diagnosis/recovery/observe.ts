@@ -10,7 +10,7 @@ function stateOf({ process, disk }: ModelNode): RecoveryNode["state"] {
   return disk === "empty" ? "uninitialized" : process;
 }
 
-/** What the diagnosis would see, without its cost. */
+/** Computes directly what the diagnosis would see, which is much faster than running the diagnosis. */
 export function observe(model: Model): RecoveryState {
   const { setup, leader, listed } = model;
   const following = followers(model);
@@ -64,7 +64,7 @@ function sketchOf(model: Model, index: number): NodeSketch {
   );
 }
 
-/** The real diagnosis of the model's responses, by a sealwatch that saw the last leader. */
+/** Runs the real diagnosis on the model's responses, assuming that sealwatch has seen the last leader. */
 export function diagnose(model: Model): Evaluation {
   const { setup, leader, listed } = model;
   const members = where(model, (_node, index) => isRaft(model) && has(listed.members, index)).map((index) => {

@@ -2,7 +2,7 @@ import type { Outcome } from "../../../src/diagnosis/recovery/advance.ts";
 import { fixesCause, type RecoveryStep, type StepKind } from "../../../src/diagnosis/recovery/step.ts";
 import { has, indexOf, join, maskOf, remove, start, stop, unseal, where, wipe, type Model } from "./model.ts";
 
-/** Returns the answer, or nothing for a task that is judged by its effect. */
+/** Performs a step. Returns the person's answer, or nothing for a task that sealwatch verifies by its effect. */
 type Work = (model: Model, nodes: number[], step: RecoveryStep) => Outcome | void;
 
 const onEach =
@@ -18,14 +18,14 @@ function confirmLoss(model: Model, survivors: number[]): void {
   );
 }
 
-/** The worst case: a machine that a recovery has given up works again by the time somebody is told to start it. */
+/** Models the worst case: a machine that an earlier recovery gave up works again when somebody is told to start it. */
 function revive({ nodes, recoveries }: Model, index: number): void {
   const isLeftBehind = nodes.some(({ lineage, disk }) => disk === "intact" && lineage > nodes[index].lineage);
   if (recoveries > 0 && isLeftBehind && nodes[index].disk === "dead" && nodes[index].file === 0)
     nodes[index].disk = "intact";
 }
 
-/** It got no data, or it missed the `peers.json` that the leader has read. */
+/** Whether the node received no data, or missed the `peers.json` that the leader has read. */
 function hasBrokenData({ nodes, leader }: Model, index: number): boolean {
   return nodes[index].disk === "partial" || (leader !== -1 && nodes[index].lineage !== nodes[leader].lineage);
 }
@@ -48,10 +48,10 @@ const WORK: Partial<Record<StepKind, Work>> = {
     onEach(start, unseal)(model, nodes.length > 0 ? nodes : members, step);
   },
   fix: (model, nodes, step) => {
-    // On the last node, the error is in the configuration, and so lasts until a restart.
+    // On the last node, the error is in the configuration, so it lasts until a restart.
     if (step.subject === "error" && nodes.includes(2)) return "no";
     if (step.subject === "error") onEach(repair)(model, nodes, step);
-    // What has undone a step here is a single event, unless the node is lost.
+    // In this model, whatever undid a step happened only once. So the cause counts as fixed, unless the node is lost.
     if (fixesCause(step)) return nodes.every((index) => model.nodes[index].disk === "intact") ? "yes" : undefined;
     for (const index of nodes.length > 0 ? nodes : model.nodes.keys()) model.nodes[index].isCutOff = false;
     return undefined;

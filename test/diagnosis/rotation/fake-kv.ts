@@ -76,14 +76,17 @@ export function watchKv(ages: Readonly<Record<string, number>>, prefixes = parse
       return last?.value[0];
     },
     stored,
-    /** Adds what only a server has: a store, and a budget of which each poll takes so much for other reads. */
+    /**
+     * Switches to server mode, which has a store and a request budget. Each poll spends `otherRequests` of it on other
+     * reads.
+     */
     serve: (otherRequests = 4) => {
       const put = async (key: string, text: string) => await Promise.resolve(void stored.set(key, text));
       server = { records: { get: async (key) => await Promise.resolve(stored.get(key)), put }, otherRequests };
       cluster.requestBudget = createRequestBudget({ now: () => kv.at });
     },
     restart: (secrets = prefixes) => void (cluster.clients = { secrets }),
-    /** As after an upgrade, or a long stop. */
+    /** Drops the last summary, as an upgrade or a long stop would. */
     forgetSummary: () => void (last = undefined),
     evaluation: () => evaluateSketch({ at: kv.at, facts: { secretAges: last?.value ?? [] } }),
   });

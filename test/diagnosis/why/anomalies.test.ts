@@ -20,7 +20,7 @@ import { ask } from "./ask.ts";
 const [other, shop] = [read("storefront"), read("shop")];
 const HOUR = 3_600_000;
 
-/** A log with a past, in which another client keeps succeeding. */
+/** Builds an audit log with a history of these calls, during which another client keeps succeeding. */
 function trafficOf(...calls: readonly Call[]) {
   const traffic = createTraffic();
   traffic.repeat(60, [other, ...calls]);
