@@ -9,8 +9,8 @@ import { faults } from "../vault/fault-servers.ts";
 import { serve } from "./serve.ts";
 
 /*
- * A whole scrape, every collector and Vault's own metrics too, while a node misbehaves in every way that a server can: the page comes in
- * time, it says what that node is, and nobody else's series are missing.
+ * Scrapes with every collector and with Vault's own metrics, while one node misbehaves in each possible way. The
+ * response must come in time, report that node's state, and keep the series of all other nodes.
  */
 
 const CANARY = "s.CANARY-exporter-faults-0001";
@@ -38,7 +38,8 @@ const scrape = async (cluster: VaultCluster, mode: "off" | "all"): Promise<strin
     clock: systemClock,
   });
   const headers = { "X-Prometheus-Scrape-Timeout-Seconds": "4", Accept: "text/plain" };
-  // In running time, to which a busy machine adds little. A scrape that does not keep to the 4 s takes 9 s, its default.
+  // The 5 s limit counts running time, to which a busy machine adds little. A scrape that ignored the 4 s header would
+  // take its default of 9 s.
   const response = await fetch(`${served.url}/metrics`, { headers, signal: timeoutSignal(5000) });
   expect(response.status).toBe(200);
   return await response.text();

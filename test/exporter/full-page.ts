@@ -13,7 +13,7 @@ import { autopilotServer, autopilotState, fakeCluster, NOW, raftServer, type Fak
 import { clusterWith } from "./lease-walk/watched-cluster.ts";
 import { NATIVE_METRICS, recorded } from "./system-responses.ts";
 
-/** Clusters in so many states that every family has a sample. */
+/** Clusters in enough different states that every metric family has a sample. */
 export type FullFixture = {
   readonly clusters: readonly FakeCluster[];
   readonly collectors: readonly Collector[];

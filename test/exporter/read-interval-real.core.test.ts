@@ -26,7 +26,7 @@ async function expectFewRequests(cluster: OpenBaoCluster, watch: Watch): Promise
   expect(paths.length / 40).toBeLessThanOrEqual(5);
 }
 
-/** Disabling is itself audited, so the device's counter stands still only at the second scrape. */
+/** Disabling a device is itself audited, so the device's counter stops rising only at the second scrape. */
 async function expectDisabledDevice(cluster: OpenBaoCluster, watch: Watch): Promise<void> {
   await cluster.call(await cluster.activeNode(), "DELETE", "sys/audit/file-b");
   await watch.scrape();
@@ -35,7 +35,7 @@ async function expectDisabledDevice(cluster: OpenBaoCluster, watch: Watch): Prom
   expect(page).not.toMatch(/^sealwatch_problem\{.*audit/mu);
 }
 
-/** The member is stopped, so only autopilot can tell. */
+/** The member is stopped before its removal, so only autopilot can report the removal. */
 async function expectRemovedMember(cluster: OpenBaoCluster, watch: Watch): Promise<void> {
   const leader = await cluster.activeNode();
   const name = cluster.nodes.find((node) => node.name !== leader.name)?.name ?? "";

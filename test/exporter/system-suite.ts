@@ -250,7 +250,9 @@ export function autoUnsealSuite(product: ServerProduct): void {
   });
 }
 
-/** A device whose file is a pipe that nobody reads: opening it never ends, and every request waits for it. */
+/**
+ * Replaces an audit device's file with a pipe that nobody reads. Opening the pipe blocks, and so does every request.
+ */
 async function hangDevice({ directory, pid }: OpenBaoNode, file: string): Promise<void> {
   await rm(join(directory, file));
   await promisify(execFile)("mkfifo", [join(directory, file)]);

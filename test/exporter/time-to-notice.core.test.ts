@@ -1,4 +1,7 @@
-/* Sharing reads must delay no critical problem. The measure is the release 934bb50c, which read all at every scrape. */
+/*
+ * Sharing reads between scrapes must not delay any critical problem. The baseline is release 934bb50c, which read
+ * everything at every scrape.
+ */
 import { describe, expect, it } from "@jest/globals";
 import { FACTS } from "../../src/diagnosis/facts/index.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
@@ -63,7 +66,7 @@ describe("a critical problem", () => {
       let seen = await scrapeAll();
       expect(seen.fresh).toEqual([]);
 
-      // Just after a read is the worst moment.
+      // The fault comes just after a read, which is the worst case for the delay.
       await fault(vault);
       for (let beat = 0; beat < 5; beat++) {
         pass(13_000);

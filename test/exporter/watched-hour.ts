@@ -19,7 +19,10 @@ import { write } from "../system/outages/operator.ts";
 const SERVERS = ["vault", "vault-2", "openbao"] as const;
 const SCRAPE_MS = 15_000;
 
-/** Each of our series, and where the leader says the same. A list or a map counts by its size. */
+/**
+ * For each of sealwatch's series, the leader's endpoint and field with the same value. A list or a map counts as its
+ * size.
+ */
 const SOURCES: Readonly<Record<string, readonly [path: string, field: string]>> = {
   leases: ["sys/leases/lookup/auth/token/create?list=true", "data.keys"],
   leases_irrevocable: ["sys/leases/count?type=irrevocable", "data.lease_count"],
@@ -114,7 +117,7 @@ async function compare(cluster: OpenBaoCluster, page: string): Promise<readonly 
 async function countDenied({ nodes }: OpenBaoCluster): Promise<number> {
   let denied = 0;
   for (const { directory } of nodes) {
-    // A standby of HashiCorp's opens no audit file.
+    // A HashiCorp Vault standby creates no audit file, so the mode `a+` creates an empty one.
     const log = await open(join(directory, "audit-file-a.log"), "a+");
     for await (const line of log.readLines({ start: 0 })) if (line.includes("permission denied")) denied++;
   }

@@ -6,7 +6,7 @@ import { fakeCluster, NOW, type FakeNode } from "../cluster-fixture.ts";
 const SECOND = 1000;
 const signal = new AbortController().signal;
 
-/** A node at one scrape: sealed with a nonce, open, or unresponsive; `at` is when it was queried. */
+/** A node's state at one scrape: sealed with a nonce, unsealed, or unresponsive. `at` is when the node was queried. */
 type Scrape = { readonly says: string; readonly at?: number };
 
 function nodeOf(says: string): FakeNode {

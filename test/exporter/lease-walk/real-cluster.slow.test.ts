@@ -13,7 +13,10 @@ import { describeWith } from "../../support/real.ts";
 import { exporterView } from "../exporter-view.ts";
 import { outcomeOf } from "../scrape.ts";
 
-/** Logins below each mount: two of many, one whose path has a slash in it, one with a level for each user. */
+/**
+ * The number of logins per mount. Two mounts are large, one has a slash in its path, and one has a folder for each
+ * user.
+ */
 const EACH = 900;
 const TEAM = 150;
 const USERS = { alice: 20, bob: 30 };
@@ -39,7 +42,7 @@ describeWith(["openbao", "openssl"], "walking the leases of a real cluster", () 
   });
 
   const startWalking = (cluster: VaultCluster): (() => Promise<ReadonlyMap<string, string>>) => {
-    // Between two walks there is time to see what the first one found.
+    // The interval leaves time to read the result of one walk before the next starts.
     const settings = { interval: 3000, requestsPerSecond: 100, maxRequests: 1000, maxDepth: 4, maxLatency: 1000 };
     const lock = createMemoryStore().timedLock;
     const shared = { clusters: [cluster], clock: systemClock, timers: systemTimers };
@@ -91,7 +94,7 @@ describeWith(["openbao", "openssl"], "walking the leases of a real cluster", () 
       const found = await page();
       return found.get("sealwatch_lease_walk_complete") === "0" ? found : undefined;
     });
-    // The node may not know yet who leads instead, and then refuses the list; otherwise it says of itself that it is a standby.
+    // The former leader reports "standby", or "no-leader" if it does not know the new leader yet.
     expect([...partial.keys()].join()).toMatch(/lease_walk_shortfall_info\{reason="(?:standby|no-leader)"\}/u);
     expect(partial.get("sealwatch_lease_walk_requests")).toBe("4");
     const complete = await waitFor("a complete walk at the new leader", async () => {
@@ -136,7 +139,7 @@ async function stepDown(bao: OpenBaoCluster): Promise<void> {
   await waitFor("another leader", async () => ((await bao.activeNode()).name === old.name ? undefined : true));
 }
 
-/** Counts the leases of tokens by a list of our own. */
+/** Counts the token leases with a direct LIST request, independently of the walk. */
 async function tokenLeases(bao: OpenBaoCluster): Promise<number> {
   const { body } = await bao.call(await bao.activeNode(), "GET", "sys/leases/lookup/auth/token/create/?list=true");
   return (body as { data: { keys: readonly string[] } }).data.keys.length;
