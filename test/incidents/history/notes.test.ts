@@ -11,7 +11,7 @@ function notebook(prod) {
   const add = createNoteWriter({ store: prod.shared, clock, timers: systemTimers, ids: systemIds });
   return {
     write: async (id, text) => await add(id, { at: clock.now(), by: bob, text }),
-    /** Of each incident, oldest first. */
+    /** Returns the notes of each incident, oldest incident first. */
     read: async () =>
       await Array.fromAsync(await prod.list(), async ({ id }) =>
         (await prod.incidents.get(id, { withLogs: false })).notes.map(({ text }) => text),
@@ -43,7 +43,7 @@ describe("a note on an incident", () => {
       await prod.stay(HEALTHY, 6 * MINUTE);
     }
     const before = await prod.list();
-    // Alertmanager reports late that an alert has fired all along.
+    // Alertmanager reports, with a delay, an alert that has been firing the whole time.
     const { now } = prod.state;
     prod.state.now = earlier;
     await prod.fire("OursIsDown");

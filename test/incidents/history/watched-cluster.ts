@@ -71,7 +71,7 @@ export function watchCluster({ replicas = 1, ...options } = {}) {
     store,
     shared,
     incidents,
-    /** Polls the cluster in that state for so long, and returns when that began. */
+    /** Polls the cluster in this state for `ms`, and returns the time of the first poll. */
     stay: async (sketch, ms, everyMs = POLL) => {
       const from = state.now;
       for (; state.now < from + ms; state.now += everyMs) await poll(sketch);
@@ -81,7 +81,7 @@ export function watchCluster({ replicas = 1, ...options } = {}) {
     restart: () => void running.splice(0, running.length, ...running.slice(1), startReplica()),
     list: async () => (await incidents.list({ withLogs: true })).toReversed(),
     listAnew: async () => (await startReader().list({ withLogs: true })).toReversed(),
-    /** Returns the function that resolves it. */
+    /** Fires an alert, and returns a function that resolves it. */
     fire: async (alertname, more = {}, key = alertname) => {
       const labels = { alertname, vault_cluster: "prod", severity: "critical", ...more };
       const startsAt = state.now;
@@ -93,7 +93,7 @@ export function watchCluster({ replicas = 1, ...options } = {}) {
       await send("firing", undefined);
       return async () => await send("resolved", state.now);
     },
-    /** Returns the function that ends it. */
+    /** Starts a run, and returns a function that ends it. */
     start: (runbook, { dryRun = false, drill = false } = {}) => {
       const run = {
         id: `R${runs.length + 1}`,
