@@ -26,7 +26,10 @@ describeWith(["moto"], "a configured key of AWS KMS", () => {
     const aws = { keyId, region: REGION, endpoint, ...keys, ...more };
     return openKey(KmsKey.parse({ name: "unseal", aws, roundTrip: true }), { env: MOTO_KEYS });
   };
-  /** Stands before moto, which throttles nothing and has no key policies. Its refusal is as KMS documents it. */
+  /**
+   * A proxy in front of moto, which has no throttling and no key policies. It refuses one operation as the KMS
+   * documentation describes.
+   */
   const refusing = async (operation: string, type: string) => {
     const requests: string[] = [];
     const server = await serveHttp((response, request) => {

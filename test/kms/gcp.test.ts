@@ -14,7 +14,7 @@ const FLAGS = "--key unseal --keyring vault --location europe-west3 --project ac
 
 type FakeResponse = readonly [status: number, body: object];
 
-/** Repeats the token, as a proxy might. */
+/** An error response that repeats the token, as a proxy's might. */
 const refusal = (code: number, status: string, details: object[] = []): FakeResponse => [
   code,
   { error: { code, status, message: `Bearer ${TOKEN}`, details } },

@@ -35,7 +35,7 @@ describeOnBoth(["openbao", "vault"], "a transit key", (product) => {
     await call("POST", `transit/keys/${keyName}/rotate`, {});
     await call("POST", `transit/keys/${keyName}/config`, { min_decryption_version: 2 });
   };
-  /** As the key's owner would. */
+  /** Runs a printed command as the key's owner would. */
   const run = async (command = ""): Promise<void> => {
     const binary = requireBinary(product);
     const login = { PATH: dirname(binary), VAULT_TOKEN: server.rootToken, VAULT_CACERT: server.caFile };
