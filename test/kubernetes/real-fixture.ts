@@ -13,7 +13,7 @@ export type RealFixture = AsyncDisposable & {
   readonly cluster: OpenBaoCluster;
   readonly pods: Pods;
   readonly account: ServiceAccount;
-  /** What all checks and actions declare together. The account has these, and no others. */
+  /** The grants that all checks and actions declare. The service account has exactly these. */
   readonly grants: readonly Grant[];
   readonly workload: Workload;
 };

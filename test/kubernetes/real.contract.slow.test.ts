@@ -8,7 +8,9 @@ import { startRealFixture, type RealFixture } from "./real-fixture.ts";
 
 const options = { signal: new AbortController().signal };
 
-/** A refused eviction of a ready pod still uses up its budget for two minutes. This pod has none. */
+/**
+ * A pod without a disruption budget. Even a refused eviction of a ready pod uses up that pod's budget for two minutes.
+ */
 const BYSTANDER = "bystander";
 
 describeWith(["kube-apiserver", "etcd", "openbao", "openssl"], "a StatefulSet on the real API server", () => {
@@ -74,7 +76,7 @@ describeWith(["kube-apiserver", "etcd", "openbao", "openssl"], "a StatefulSet on
 
 type Request = () => Promise<unknown>;
 
-/** One request for each verb. The changes name objects as they no longer are, so none takes effect. */
+/** Makes one request for each verb. The writes name outdated versions of their objects, so none takes effect. */
 async function everyRequest(workload: Workload) {
   const stale = <T>(object: T): T => ({ ...object, resourceVersion: "1", generation: 0, setting: "0" });
   const set = await workload.statefulSet(options);
