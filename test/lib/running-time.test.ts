@@ -7,7 +7,7 @@ import { setLimit, timeoutSignal } from "../../src/lib/running-time.ts";
 let now: number;
 let timers: Map<object, { readonly dueAt: number; readonly callback: () => void }>;
 
-/** The time passes, and no timer runs. */
+/** Advances the time without running any timer. */
 function stall(milliseconds: number): void {
   now += milliseconds;
 }
