@@ -12,7 +12,7 @@ import type { LoadedCatalog } from "../../../src/runbook/catalog/load.ts";
 /** Texts by the names of their files, without `.yaml`. */
 type Files = Readonly<Record<string, string>>;
 
-/** The runbook `own`. Its header comes last, so that lines count as in `body`. */
+/** Builds the runbook `own`. The header goes last, so that the line numbers of findings match those of `body`. */
 export function own(body: string): Files {
   const texts = ["title", "meaning", "impact", "verify", "escalate", "rollback"].map((key) => `${key}: x\n`).join("");
   return { own: `${body.trim()}\nid: own\n${texts}inputs: { cluster: { type: cluster } }\n` };
