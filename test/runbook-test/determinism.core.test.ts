@@ -18,7 +18,7 @@ async function shipped(id: string, name: string): Promise<PreparedTest> {
   return found;
 }
 
-/** Does this before each read of a check. */
+/** Returns the test with `work` running before each read of a check. */
 function beforeChecks(prepared: PreparedTest, work: () => Promise<unknown>): PreparedTest {
   const checks = new Map(prepared.checks);
   for (const [name, check] of prepared.checks)

@@ -10,7 +10,10 @@ import { handedOver } from "./hand-over.ts";
 
 const responseLost = { kind: "call", number: 1, fate: "answered" } as const;
 
-/** The action with a probe that lies until a call has been answered: what took effect is called not done. */
+/**
+ * Returns the test with a faulty action, whose probe reports "not done" until a call has been answered, even if it took
+ * effect.
+ */
 async function withForgetfulProbe(): Promise<PreparedTest> {
   const real = actions.get("vault.step-down");
   if (real === undefined) throw new Error("there is no vault.step-down");
