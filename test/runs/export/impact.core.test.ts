@@ -15,7 +15,7 @@ jest.setTimeout(120_000);
 const FROM = Math.floor(Date.now() / 1000) - 5 * 3600;
 const WINDOW = { from: FROM * 1000, to: (FROM + 600) * 1000 };
 
-/** A sample every ten seconds. Undefined is none. */
+/** Builds a series with a sample every ten seconds. It has a gap wherever `valueAt` returns undefined. */
 function series(name: string, labels: string, valueAt: (second: number) => number | undefined): readonly string[] {
   return Array.from({ length: 61 }, (_, index) => index * 10)
     .filter((second) => valueAt(second) !== undefined)

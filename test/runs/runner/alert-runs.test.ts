@@ -2,7 +2,9 @@ import { describe, expect, it } from "@jest/globals";
 import type { ListedRun, LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { createAlertRuns } from "../../../src/runs/runner/alert-runs.ts";
 
-/** A store with open runs by group, of which some cannot be read; counts what is loaded. */
+/**
+ * Fakes a store of open runs, each with its alert group. Runs in `unreadable` cannot be loaded. It records each load.
+ */
 function openRuns(groups: Map<string, string | undefined>, unreadable: Set<string> = new Set()) {
   const loads: string[] = [];
   const finder = createAlertRuns({

@@ -413,7 +413,8 @@ describe("instances side by side", () => {
     fixture.alive.delete(1);
     const second = await fixture.begun(2);
     expect((await openRun(second, runId)).phase).toMatchObject({ name: "probing", cause: "interrupted" });
-    // The dead one may only sleep: until the attempt's own time is over it could still wake up and call.
+    // The replica that seems dead may only be paused. Until the attempt's time limit, it could wake up and make the
+    // call.
     await fixture.time.advance(20 * SECOND);
     expect((await openRun(second, runId)).phase).toMatchObject({ name: "probing" });
     await fixture.time.advance(15 * SECOND);

@@ -19,11 +19,16 @@ import {
 } from "./promises-fixture.ts";
 
 /*
- * P1 and P2 over the whole runner: real engine, language, driver and timeline, two replicas, two runs that want one cluster (promises-fixture.ts).
- * The pure engine's own lives are in test/runs/engine/promises.core.test.ts, real processes on a real database in test/system/acceptance/chaos.
+ * Checks the promises P1 and P2 on the whole runner: the real engine, language, driver and timeline, with two replicas
+ * and two runs that compete for one cluster (promises-fixture.ts). A "life" is one random scenario.
+ * test/runs/engine/promises.core.test.ts checks the engine alone, and test/system/acceptance/chaos checks real
+ * processes on a real database.
  */
 const LIVES = Number(process.env["SEALWATCH_LIVES"] ?? (FULL_RUN ? 3000 : 1000));
-/** The rarest fault needs about 700 lives: with this many, one run of the test in a million would miss it. It stops at the first. */
+/**
+ * Finding the rarest fault takes about 700 scenarios. With this limit, one test run in a million would miss it. The
+ * search stops at the first violation.
+ */
 const LIVES_TO_FIND_A_FAULT = 10_000;
 
 jest.setTimeout(10 * 60_000);
@@ -33,7 +38,9 @@ const bob = person("bob", "approver");
 const carol = person("carol", "approver");
 const dave = person("dave", "responder");
 const erin = person("erin", "admin");
-/** Each run has its own starter, who is an approver too: whose yes must not count. */
+/**
+ * Each run has its own starter. The starters are approvers too, but their approval must not count for their own run.
+ */
 const STARTERS = [alice, bob] as const;
 
 type Slot = 0 | 1;
@@ -132,7 +139,7 @@ async function firstViolation(given: Scenario, fault?: Fault): Promise<string | 
     if (run.status !== "none") runs[run.startedBy.id === alice.id ? 0 : 1] = id;
   }
   for (const each of given.moves) {
-    // Both replicas live, whatever died.
+    // Replaces any replica that has died, so that both are running before each move.
     for (const slot of [0, 1] as const) await deployment.replica(slot);
     await makeMove(each, { service: await deployment.replica(each.slot), runId: runs[each.run], town: deployment });
     await settled();
@@ -141,7 +148,7 @@ async function firstViolation(given: Scenario, fault?: Fault): Promise<string | 
   return await evaluate(deployment, given);
 }
 
-/** Nobody dies any more, everybody wakes, and time passes: whatever is not waiting for people comes to its end. */
+/** Stops the faults, wakes all replicas and lets time pass, so that every run ends unless it waits for people. */
 async function endWell(deployment: Deployment): Promise<void> {
   deployment.settleDown();
   deployment.wakeAll();
@@ -162,7 +169,7 @@ async function makeMove(given: Move, { service, runId, town: deployment }: Movin
   if (runId === undefined) return;
   const run = await runOf(deployment.truth, runId);
   const gateId = run.status === "none" ? "" : (run.gates.at(-1)?.gate.id ?? "");
-  // A process that dies meanwhile never responds, so nobody waits for it; one whose store fails says so.
+  // The request is not awaited, because a replica that dies never responds. Errors from a failing store are expected.
   const send = (request: RunRequest): void => void service.request(request).catch(() => {});
   if (type === "approve") return send({ type, runId, gateId, by: given.by, phrase: given.phrase });
   if (type === "agree") {
@@ -176,7 +183,7 @@ async function makeMove(given: Move, { service, runId, town: deployment }: Movin
   send({ type: request, runId, step: "remove", by, reason: "why" });
 }
 
-/** The first promise that the town broke. */
+/** Describes the first promise that the deployment has broken, or returns undefined. */
 async function evaluate(deployment: Deployment, { effect }: Scenario): Promise<string | undefined> {
   if (!deployment.isQuiet()) return "the instances take a run from each other for ever";
   const listed = await deployment.truth.list({ limit: 10 });
@@ -229,7 +236,7 @@ async function wrongTimeline({ truth, calls }: Deployment, runId: string): Promi
   return undefined;
 }
 
-/** Phases in which a run may stand for ever: people are asked. */
+/** The phases in which a run may stay indefinitely, because it waits for people. */
 const FOR_PEOPLE = ["gate", "stuck", "unknown"];
 
 async function wrongEnd({ truth, locks }: Deployment, runId: string): Promise<string | undefined> {
@@ -238,9 +245,9 @@ async function wrongEnd({ truth, locks }: Deployment, runId: string): Promise<st
   if (run.status === "none") return "a run is gone";
   if (run.status === "finished") return held?.runId === runId ? "a run that ended has the lock" : undefined;
   if (run.cancelling !== undefined) return "an abort does not end";
-  // Known and open: an admin's process that sleeps in the middle of giving a lock back takes it from the run that got
-  // it again meanwhile. Its calls check the lock in the store (`wrongCalls` watches that), so that none is sent; people
-  // break the lock once more.
+  // Known limitation: if an admin's process is paused while it releases a lock, it can later take that lock from a run
+  // that has acquired it again. That run sends no call, because each call checks the lock in the store (`wrongCalls`
+  // verifies this). People must break the lock again.
   const wasBroken = (await eventsOf(truth, runId)).some(({ type }) => type === "LockLost");
   if (run.locked && held?.runId !== runId && !wasBroken) return "a run believes to have the lock";
   if (run.phase.name === "locking")
@@ -264,7 +271,7 @@ describe("whatever dies, sleeps, fails or is set, and whenever", () => {
   });
 });
 
-/** Faults as they could come into the store that a driver is given. */
+/** Plausible bugs in the store that the driver uses. */
 const FAULTS: readonly { readonly name: string; readonly fault: Fault }[] = [
   {
     name: "appends whatever others appended meanwhile",
@@ -318,7 +325,7 @@ function readsWhatWas(truth: RunStore, holder: string): RunStore {
 }
 
 describe("the witness", () => {
-  // A test of the test above, which needs thousands of lives for its rarest fault.
+  // Verifies that the test above can detect these bugs. Finding the rarest one can take thousands of scenarios.
   (FULL_RUN ? it : it.skip).each(FAULTS)("would see it when a store $name", async ({ fault }) => {
     const result = await fc.check(
       fc.asyncProperty(life, async (given) => (await firstViolation(given, fault)) === undefined),

@@ -27,7 +27,7 @@ const request = {
 beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
-/** Replicas that share a store, in which each try of a start takes so many milliseconds. */
+/** Simulates replicas that share a store. Each attempt to start a run takes `takesMs`. */
 function createReplicas() {
   const store = createMemoryStore();
   const runs: LoadedRun[] = [];

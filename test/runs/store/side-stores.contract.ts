@@ -23,10 +23,10 @@ const machine: Machine = { host: "here", processExists: (pid) => pid === 7 };
 /** The time at which holders are evaluated. */
 const NOW = 100_000;
 
-/** Lets a store hear of a holder so many milliseconds before `NOW`. */
+/** Records a holder's heartbeat at `agoMs` before `NOW`. */
 export type Hear = (store: Store, holder: string, agoMs: number) => Promise<void>;
 
-/** How stores hear that go by the caller's clock; one with a clock of its own brings its own way. */
+/** The `Hear` for stores that use the caller's clock. A store with its own clock must supply its own function. */
 const hearByCallersClock: Hear = async ({ holders }, holder, agoMs) => await holders.beat(holder, NOW - agoMs);
 
 /** What every store does besides runs; `open` gives an empty store on the given machine, which the suite closes. */

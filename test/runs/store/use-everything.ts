@@ -3,7 +3,7 @@ import type { Store } from "../../../src/runs/store/store.ts";
 import { finishedSummary, finished, said, summary } from "./run-fixtures.ts";
 import { alertGroup } from "./side-stores.contract.ts";
 
-/** The tables that only grow, unless runs are pruned. All others hold what is going on. */
+/** The tables that only grow, unless runs are pruned. All other tables hold only current state. */
 export const GROWING = ["runs", "events", "texts", "alert_groups", "messages", "records"];
 
 const FILTERS: readonly Omit<RunFilter, "limit">[] = [
@@ -34,7 +34,7 @@ export async function useEverything(store: Store): Promise<void> {
     ]),
   ) as unknown as Store;
   await use(noting);
-  // The store itself closes it.
+  // The store calls this method itself when it closes.
   unused.delete("identities.close");
   if (unused.size > 0) throw new Error(`nothing asks the store for ${[...unused].join(", ")}: do it here`);
 }

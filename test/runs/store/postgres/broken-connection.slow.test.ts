@@ -8,7 +8,7 @@ import { finishedSummary, finished, said, summary } from "../run-fixtures.ts";
 import { startCuttingProxy, type Cut, type CuttingProxy } from "./cutting-proxy.ts";
 import { testServer } from "./test-database.ts";
 
-/** Nobody waits for long in a test. */
+/** Shortens every delay to one millisecond. */
 const fastTimers: Timers = {
   after: (_milliseconds, callback) => {
     const timer = setTimeout(callback, 1);
@@ -23,7 +23,7 @@ describeWith(["postgresql"], "a connection to PostgreSQL that breaks", () => {
   let proxy: CuttingProxy;
   /** Reaches the database through the proxy. */
   let store: Store;
-  /** Reaches it directly. */
+  /** Reaches the database directly. */
   let other: Store;
   beforeEach(async () => {
     const database = await emptyDatabase();

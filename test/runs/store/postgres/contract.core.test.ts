@@ -12,7 +12,7 @@ describeWith(["postgresql"], "the PostgreSQL store", () => {
 
   let database = "";
 
-  /** The database's clock cannot be moved, but what it wrote down can. */
+  /** Makes a holder's heartbeat older. The database's clock cannot be moved, so this changes the stored timestamp. */
   const age = async (holder: string, agoMs: number): Promise<void> => {
     const change = `UPDATE sealwatch.holders SET beat_at = beat_at - interval '${agoMs} ms' WHERE holder = '${holder}'`;
     await server().execute(database, change);
