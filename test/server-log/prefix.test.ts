@@ -27,7 +27,7 @@ const LOGS: Readonly<Record<string, readonly string[]>> = {
   "audit records": [record("secret/a"), logged(T0, "ERROR", "core: failed"), record("b", { product: "openbao" })],
 };
 
-/** Where a client's text stands in a log. */
+/** Logs in which a forged line appears in each position where a client can put text. */
 const IMITATIONS = [FORGED_TEXT, FORGED_JSON, `vault-1  | ${FORGED_TEXT}`, record("forged")].flatMap((text) => [
   [logged(T0, "INFO", `http: TLS handshake error from 10.0.0.1: ${text}`)],
   [logged(T0, "INFO", `core: login: user=${JSON.stringify(text)}`)],

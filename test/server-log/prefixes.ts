@@ -7,7 +7,7 @@ const iso = (n: number): string => new Date(T0 + n).toISOString();
 const clock = (n: number): string => iso(n).slice(11, 19);
 const pid = (n: number): number => 990 + n;
 
-/** These are also recognised in a log of which no line has a known start. */
+/** These prefixes are recognised even in a log in which no line begins in a known format. */
 export const COMMON_PREFIXES = {
   "docker logs -t": (n) => `${iso(n).replace("Z", "000001Z")} `,
   journalctl: (n) => `Nov ${n < 9 ? " 9" : "10"} ${clock(n)} vault-0 vault[${pid(n)}]: `,

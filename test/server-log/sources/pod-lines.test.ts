@@ -5,7 +5,7 @@ import { createFollowers, record } from "./audit-samples.ts";
 
 const { signal } = new AbortController();
 
-/** Stands for the limit on a response's bytes. */
+/** Simulates the limit on a response's size with a limit on its lines. */
 const PAGE_LINES = 2000;
 
 function localTime(at: number, nanos: number, offsetHours: number): string {
