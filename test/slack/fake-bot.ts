@@ -21,7 +21,7 @@ import { GROUP_KEY, runbook, T0 } from "./timeline.ts";
 import { SEALED, nodeView } from "./status-views.ts";
 import { clusterOf } from "./fixture.ts";
 
-/** A bot whose Slack only checks what it is sent, by the stand-in's limits, and remembers it. */
+/** A bot with a fake Slack, which validates each payload against the stand-in's limits and records it. */
 export type FakeBot = Bot & {
   readonly runs: MemoryRuns;
   readonly alerts: ReturnType<typeof memoryAlerts>;
@@ -134,7 +134,9 @@ function fakeSlack(order: string[]) {
   };
 }
 
-/** With `role`, everybody has that role. Otherwise people have those of `identify`, and a click is a responder's. */
+/**
+ * With `role`, everybody has that role. Otherwise `identify` supplies the roles, and a click comes from a responder.
+ */
 export function fakeBot(change: Overrides = {}, role?: Role): FakeBot {
   const { outbox, inbox, records } = createMemoryStore();
   const clusters = change.clusters ?? [

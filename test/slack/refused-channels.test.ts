@@ -14,7 +14,7 @@ async function untilRefused({ messages }: Pick<BotFixture, "messages">, isOver =
   await until(() => messages.all.get(`refusal:${CHANNEL}`)?.digest.includes(`"isOver":${isOver}`) === true);
 }
 
-/** Waits until the sender has tried so many more posts. */
+/** Waits until the sender has tried to post `times` more times. */
 async function untilRetried({ calls }: PublisherFixture, times: number): Promise<void> {
   const count = (): number => calls.filter(({ method }) => method === "post").length;
   const before = count();

@@ -141,7 +141,10 @@ function botWith(...problems: (typeof WELL)["problems"]): FakeBot {
 
 const buttonsOf = (reply: string): string[] => [...(reply.match(/(?<="value":")[^"]+/gu) ?? [])];
 
-/** The runbook that was started, whose form opened, or that has the first button of a search. */
+/**
+ * Returns the runbook that a phrase leads to: the started runbook, the one whose form opened, or the first search
+ * result.
+ */
 async function reached(text: string): Promise<string | undefined> {
   const bot = botWith();
   const reply = await type(bot, text);

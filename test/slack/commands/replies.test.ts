@@ -32,7 +32,7 @@ function busyBot(): FakeBot {
   bot.runs.append("R2", started("R2"), ...gateOpened());
   bot.runs.append("R3", started("R3"), ...manualBegun());
   bot.runs.answerStart = () => ({ ok: true, runId: "R7" });
-  // These tests are about reading the command, so its start is confirmed beforehand.
+  // These tests are about parsing the command, so starting beside the open run R3 is confirmed in advance.
   const { start } = bot.runs;
   Object.assign(bot.runs, {
     start: async (request: Parameters<typeof start>[0]) => await start({ ...request, besides: "R3" }),

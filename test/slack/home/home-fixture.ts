@@ -21,7 +21,7 @@ export function actorOf(name: string, role: Role | undefined, change: Partial<Ac
   return { id: name, name, role, groups: [], ...change };
 }
 
-/** A keeper of Homes over stores in memory, with a clock that a test moves. */
+/** Creates the updater of Slack's Home tabs, with in-memory stores and a manual clock. */
 export function homeFixture(change: Partial<HomeDependencies> = {}) {
   const runs = memoryRuns();
   const messages = memoryMessages();
@@ -36,7 +36,7 @@ export function homeFixture(change: Partial<HomeDependencies> = {}) {
     drills: [] as readonly DrillFacts[],
     reads: 0,
     links: 0,
-    /** What publishing throws, once each. */
+    /** Errors that the next attempts to publish throw, one per attempt. */
     failures: [] as Error[],
     catalog: new Map([[runbook.id, { runbook }]]),
   };

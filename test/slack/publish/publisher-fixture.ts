@@ -15,14 +15,19 @@ import { runbook, T0 } from "../timeline.ts";
 import { virtualTime, type VirtualTime } from "../virtual-time.ts";
 import { APP_TOKEN, BOT_TOKEN, CHANNEL, littleInsight, until } from "../fixture.ts";
 
-/** A call of the Web API as it was made: which, about what (keys of a post, ts of an edit), and when by the one clock. */
+/**
+ * A recorded call of Slack's Web API. `about` is the keys of a post or the ts of an edit, and `at` is on the fixture's
+ * clock.
+ */
 export type Call = {
   readonly method: "post" | "update" | "direct" | "findKeys" | "whoAmI" | "permalink";
   readonly about: string;
   readonly at: Timestamp;
 };
 
-/** A Slack, the stores, and publishers between them; one clock for all. Nothing here waits in earnest. */
+/**
+ * A Slack stand-in, the stores, and the publishers between them. They share one virtual clock, so no test really waits.
+ */
 export type PublisherFixture = AsyncDisposable & {
   readonly slack: SlackStandIn;
   readonly runs: ReturnType<typeof memoryRuns>;
@@ -43,7 +48,7 @@ export type PublisherFixture = AsyncDisposable & {
   readonly alert: (group: AlertGroup) => Promise<void>;
 };
 
-/** What may be different. */
+/** Overrides for the fixture. */
 export type PressOptions = {
   readonly publisher?: Partial<PublisherOptions>;
   readonly slack?: Partial<SlackStandInOptions>;
@@ -149,7 +154,7 @@ export async function openPublisherFixture(change: PressOptions = {}): Promise<P
   return press;
 }
 
-/** Waits until a publisher is the one that sends. */
+/** Waits until this publisher has become the sender. */
 export async function untilSender(publisher: Publisher): Promise<void> {
   let isSender = false;
   await until(() => {
@@ -158,7 +163,7 @@ export async function untilSender(publisher: Publisher): Promise<void> {
   });
 }
 
-/** Gives the keys of all messages that stand in a Slack; one post may stand for several. */
+/** Returns the keys of all messages in Slack. One post may carry several keys. */
 export function keysOf(slack: SlackStandIn): readonly string[] {
   return slack
     .messages()
@@ -167,7 +172,7 @@ export function keysOf(slack: SlackStandIn): readonly string[] {
     );
 }
 
-/** Gives the most calls of a method that were made within any stretch of so many milliseconds. */
+/** Returns the highest number of calls of `method` within any window of `milliseconds`. */
 export function mostWithin(calls: readonly Call[], method: Call["method"], milliseconds: number): number {
   const times = calls.filter((call) => call.method === method).map(({ at }) => at);
   return Math.max(0, ...times.map((from) => times.filter((at) => at >= from && at < from + milliseconds).length));

@@ -15,7 +15,7 @@ const CARD: AlertCard = {
 const textOf = (change: Partial<AlertCard>): string => JSON.stringify(alertCard({ ...CARD, ...change }));
 const openRun = loaded([started("R1"), ...gateOpened()]).run;
 
-/** Alerts of so many nodes; every second one is resolved. */
+/** Builds a group with alerts for `count` nodes. Every second alert is resolved. */
 function ofNodes(count: number): AlertCard["group"] {
   const alerts = Array.from({ length: count }, (_, index) => ({
     ...ALERT,

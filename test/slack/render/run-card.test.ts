@@ -78,7 +78,7 @@ describe("an open gate counts down, in few steps", () => {
 
   it.each(cases)("$name", ({ leftMs, says, nextMs }) => {
     const now = expiresAt - leftMs;
-    // Nobody is reminded here: what is left is the countdown.
+    // Reminders are turned off, so only the countdown schedules another render.
     const postedAt = (): number => T0 + 3000;
     const waits = { remindAfterMs: 0, escalateAfterMs: 0, escalateTo: undefined, postedAt };
     expect(textOf("run:R1/gate:step_down.1", events, { now, waits })).toContain(says);

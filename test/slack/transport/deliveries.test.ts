@@ -11,7 +11,7 @@ const EVENT: ReceiverEvent = { body: {}, ack: async () => await Promise.resolve(
 /** An app that finishes each event only when the test releases it. */
 function slowApp() {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
-  // Nothing but this is used of an app.
+  // The code under test uses only this method of the app.
   const app = { processEvent: async () => await promise } as unknown as App;
   return { app, end: resolve, fail: reject };
 }
