@@ -5,10 +5,10 @@ import { portsOfWorker } from "./ports.ts";
 import { waitUntilSettled } from "./settled.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
-/** Options of a test's cluster: the program and the directory are found for it. */
+/** The options of a test's cluster. The directory is chosen for the test, and so is the binary unless one is given. */
 export type TestClusterOptions = Omit<OpenBaoOptions, "binary" | "directory"> &
   Partial<Pick<OpenBaoOptions, "binary">> & {
-    /** Whose server runs, where no `binary` says it; default `openbao`. */
+    /** The product to run if no `binary` is given. Default: `openbao`. */
     readonly product?: ServerProduct;
   };
 

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 
-/** The same bytes for a seed. */
+/** Returns pseudo-random bytes that are always the same for a given seed. */
 const bytesOf = (seed: string, length: number) => hash("sha512", seed, "buffer").subarray(0, length);
 
 export const shareOf = (seed: number): string => bytesOf(`share ${seed}`, 32 + (seed % 2)).toString("base64");
@@ -10,7 +10,9 @@ const wordOf = (seed: number) =>
     .replaceAll(/[^A-Za-z\d]/gu, "")
     .slice(0, 22)}7k`;
 
-/** A key share as Vault logs it in each place, and the other secrets that have a form. */
+/**
+ * Generators of secrets: a key share in each form in which Vault logs it, and the other recognisable kinds of secret.
+ */
 export const SECRET_FORMS: Readonly<Record<string, (seed: number) => string>> = {
   "a share": shareOf,
   "a share in a cleaned path": (seed) =>
@@ -28,7 +30,7 @@ export const SECRET_FORMS: Readonly<Record<string, (seed: number) => string>> = 
 
 const bare = (text: string) => text.toLowerCase().replaceAll(/[%?](?:2[bf]|3d)|[^a-z\d]/gu, "");
 
-/** Twelve characters of the secret that the text still has, in any case and whatever stands between them. */
+/** Returns twelve consecutive characters of the secret if the text contains them, ignoring case and separators. */
 export function findLeak(text: string, secret: string): string | undefined {
   const [shown, wanted] = [bare(text), bare(secret.replace(/^token-/u, ""))];
   const length = Math.min(12, wanted.length);

@@ -4,7 +4,10 @@ import https from "node:https";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 
-/** The parent writes a line with a list of these to the standard input. When the input closes, this program exits. */
+/**
+ * The parent process writes a list of these loops as one line to standard input. This program exits when that input
+ * closes.
+ */
 export type RequestLoop = {
   readonly address: string;
   /** After a failure, a request goes to the next address, and later requests stay there. */
@@ -17,11 +20,14 @@ export type RequestLoop = {
   readonly body: string;
   /** How many requests are under way at a time. */
   readonly parallel: number;
-  /** The time between a response and the next request. With 0 the rate depends on the machine: use it only to saturate one. */
+  /**
+   * The pause between a response and the next request. With 0, the rate depends on the machine, so use 0 only to
+   * saturate it.
+   */
   readonly pauseMs: number;
   /** Default: none. */
   readonly timeoutMs?: number;
-  /** A second client reads what was acknowledged: in turn the newest write and an older one. */
+  /** A second client reads back the acknowledged writes, alternating between the newest write and an older one. */
   readonly readsBack?: boolean;
 };
 

@@ -6,11 +6,11 @@ import type { RequestLoop, RequestResult } from "./request-loop-process.ts";
 
 /** Clients in a process of their own, so that they and the program that is tested do not share an event loop. */
 export type RunningLoop = AsyncDisposable & {
-  /** Every request that has ended so far, in that order. */
+  /** Every request that has ended so far, in the order in which they ended. */
   readonly results: () => readonly RequestResult[];
   /** The distinct status codes that it has received so far. */
   readonly statuses: () => readonly number[];
-  /** Afterwards the results are complete. */
+  /** Stops the loops. `results` is complete once this has resolved. */
   readonly stop: () => Promise<void>;
 };
 
@@ -26,7 +26,7 @@ export function startRequestLoop(...loops: readonly RequestLoop[]): RunningLoop 
     if (result.status !== 0) statuses.add(result.status);
   });
   const closed = once(child, "close");
-  // Not as an argument: the token would be seen by everybody on the machine.
+  // The loops go through standard input, because every user of the machine could read a token in an argument.
   child.stdin.write(`${JSON.stringify(loops)}\n`);
   const stop = async (): Promise<void> => {
     child.stdin.destroy();

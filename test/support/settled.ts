@@ -3,8 +3,9 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import { readPeers } from "../system/runbooks/drills/raft-of.ts";
 
 /**
- * Waits until the active node lists so many healthy voters, and as many nodes name it as their leader. Autopilot alone
- * does not show that: it calls a node healthy for seconds after it has stopped, and before it knows of a new leader.
+ * Waits until the active node lists `voters` healthy voters, and as many nodes name it as their leader. Autopilot alone
+ * does not show that. It calls a node healthy for seconds after the node has stopped, and before the node knows of a
+ * new leader.
  */
 export async function waitUntilSettled(cluster: OpenBaoCluster, voters = cluster.nodes.length): Promise<void> {
   const check = async (): Promise<true> => {

@@ -13,7 +13,7 @@ export type SharedStorage = AsyncDisposable & {
   readonly stanza: string;
   readonly stop: () => Promise<void>;
   readonly start: () => Promise<void>;
-  /** 0 ends the delay. */
+  /** Delays the storage's writes. Pass 0 to end the delay. */
   readonly delayWrites: (milliseconds: number) => Promise<void>;
 };
 

@@ -10,7 +10,10 @@ import { temporaryDirectory } from "./temporary-directory.ts";
 
 const ROOT_TOKEN = "root-of-a-test";
 
-/** Starts a server that keeps its data in memory (`server -dev`) or in files; OpenBao has the latter up to its last but one version. */
+/**
+ * Starts a server that keeps its data in memory (`server -dev`) or in files. The newest OpenBao no longer has file
+ * storage.
+ */
 export async function startSingleServer(tool: Tool, storage: "inmem" | "file"): Promise<SingleServer> {
   const directory = await temporaryDirectory();
   const server = await startLoopbackServer({

@@ -12,7 +12,7 @@ import { PEOPLE, type PersonName } from "./slack-people.ts";
 
 const PATIENCE_MS = 30_000;
 
-/** sealwatch, the stand-in for Slack, and what says as Alertmanager that an alert fires. */
+/** sealwatch, the stand-in for Slack, and a function that sends an alert as Alertmanager would. */
 export type SlackFixture = {
   readonly app: ReadyApp;
   readonly slack: SlackStandIn;
@@ -59,7 +59,10 @@ export async function openRunbook(
   });
 }
 
-/** Beside an open run, the person presses "Start another". */
+/**
+ * Performs `action`, and returns the ID of the run that it starts. If another run is open, the person presses "Start
+ * another".
+ */
 async function newRunOf(
   { app, slack }: Pick<SlackFixture, "app" | "slack">,
   person: PersonName,
@@ -87,7 +90,10 @@ export async function confirmWork(fixture: SlackFixture, { run }: LoadedRun, per
   await press(fixture, person, message, ACTIONS.manualDone);
 }
 
-/** Presses the answer under a question, or types it into the form; gives "answered" or what the person was told. */
+/**
+ * Presses an answer's button, or types the answer into the form. Returns "answered", or the message that the person
+ * got.
+ */
 export async function answer(
   fixture: SlackFixture,
   { run }: LoadedRun,
@@ -138,7 +144,10 @@ export async function retry(fixture: SlackFixture, { run }: LoadedRun, person: P
   await press(fixture, person, message, ACTIONS.retry);
 }
 
-/** Presses "Skip", "Abort", or either answer to a call of unknown outcome, and gives the reason; gives the given word or what the person was told. */
+/**
+ * Presses "Skip", "Abort", or a decision about a call of unknown outcome, and enters the reason. Returns `how.what`, or
+ * the message that the person got.
+ */
 export async function giveUp(
   fixture: SlackFixture,
   { run }: LoadedRun,
@@ -150,9 +159,11 @@ export async function giveUp(
     return how.what;
   }
   const action = how.what === "retry" ? ACTIONS.retryUnknown : ACTIONS[how.what];
-  // The message of an earlier question keeps its buttons until Slack has taken the edit.
+  // The message of an earlier question keeps its buttons until Slack has applied the edit, so match the current
+  // question.
   const question = how.what === "abort" ? "" : `run:${run.id}/${questionOf(run)}`;
-  // A wait has its button on the card, which may still show the wait before it, or the same wait of the last round.
+  // A wait's button is on the card. The card may still show the previous wait, or the same wait from the previous
+  // round.
   const step = run.status === "open" && run.phase.name === "waiting" ? writeTarget(stepTarget(run)) : `${stepOf(run)}@`;
   const target = how.what === "abort" ? run.id : writeValue(run.id, step);
   const message = await fixture.slack.waitForMessage(
@@ -226,7 +237,7 @@ export function holds(message: StandInMessage, ...texts: readonly string[]): boo
   return texts.every((text) => json.includes(text));
 }
 
-/** The beginning of the key of the message that asks what the run waits for. */
+/** Returns the key prefix of the Slack message that holds the run's current prompt. */
 function questionOf(run: LoadedRun["run"]): string {
   if (run.status !== "open") return "";
   if (run.phase.name === "waiting") return "card";
@@ -237,7 +248,7 @@ function stepOf(run: LoadedRun["run"]): string {
   return run.status === "open" && "step" in run.phase ? run.phase.step : "";
 }
 
-/** Waits until a run is as wanted. */
+/** Waits until `fits` accepts the run, and returns the run. */
 export async function seeRun(
   app: ReadyApp,
   runId: string,

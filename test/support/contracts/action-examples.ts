@@ -8,7 +8,10 @@ export const TARGET = "vault-2";
 type Inputs = { readonly [Each in Registered as Each["name"]]: z.input<Each["input"]> };
 type WithRequiredInput = { [Name in keyof Inputs]: {} extends Inputs[Name] ? never : Name }[keyof Inputs];
 
-/** The inputs for the contract suites. The compiler demands a line for each check or action that has a required input. */
+/**
+ * The example inputs for the contract suites. The type requires an entry for each check or action that has a required
+ * input.
+ */
 const EXAMPLES: Partial<Inputs> & Pick<Inputs, WithRequiredInput> = {
   "backup.last-drill": { destination: "nightly" },
   "backup.restore-drill": { destination: "nightly" },
@@ -78,7 +81,9 @@ export function exampleOf({ name }: Pick<Check | Action, "name">): Values {
   return (EXAMPLES as Readonly<Record<string, Values>>)[name] ?? {};
 }
 
-/** The text by which an action's explanation names its example's target: the node, or else the first value. */
+/**
+ * The text that an action's explanation must contain to name its target: the example's node, or else its first value.
+ */
 export function targetOf(action: Pick<Action, "name">): string {
   const example = exampleOf(action);
   const target = (example["node"] ?? Object.values(example)[0] ?? "") as string | number;

@@ -25,7 +25,10 @@ type Operation = {
   readonly ask: (context: ActionContext) => Promise<unknown>;
 };
 
-/** States of three nodes, the last of which is the target: every state for the target, for another, and for all. */
+/**
+ * The states of a three-node cluster whose last node is the target. Each state is tried on the target, on another node,
+ * and on all nodes.
+ */
 const CLUSTER_STATES: readonly { readonly name: string; readonly states: readonly FakeState[] }[] = FAKE_STATES.filter(
   (state) => state !== "hanging",
 ).flatMap((state) => [
@@ -100,7 +103,10 @@ function untyped(type: ValueType, path = "result"): string[] {
   return Object.entries(type.object).flatMap(([name, field]) => untyped(field, `${path}.${name}`));
 }
 
-/** Says what every action keeps beyond that: only `perform` changes, and preconditions stay the same while indexes move. */
+/**
+ * The contract of every action. It adds to the contract of checks that only `perform` changes anything, and that
+ * preconditions stay the same while raft indexes advance.
+ */
 export function actionContract(action: Action): void {
   const input = exampleOf(action);
   const reads: Operation[] = [
@@ -110,7 +116,7 @@ export function actionContract(action: Action): void {
       ask: async (context) => await action.preconditions(context, input),
     },
   ];
-  // The engine never probes a call that nothing can prove.
+  // The engine never calls `probe` for an action that has no proof.
   if (action.withoutProof?.(contextOf(createFakeCluster(["active", "standby", "standby"])), input) === undefined)
     reads.push({
       name: "probe",
@@ -124,7 +130,8 @@ export function actionContract(action: Action): void {
   contract(action, operations);
 
   it("declares as grants exactly what its calls need of the token for the call", async () => {
-    // A configured token's capability check is not a call of the action: a minted one is not checked (actions/policy.ts).
+    // Leaves out the capability check. It is made only for a configured token, and not for a minted one
+    // (actions/policy.ts).
     const needed = (await callsInEveryState(operations))
       .flatMap(({ operates }) => operates ?? [])
       .filter(({ path }) => path !== PERMITTED_POLICY.path);
@@ -167,7 +174,7 @@ function contract(subject: Check | Action, operations: readonly Operation[]): vo
   if ("node" in subject.input.shape)
     it("refuses a node that is not configured", async () => {
       const context = contextOf(createFakeCluster(["active"]));
-      // After the removal of a member that was no configured node, its name is rightly nowhere.
+      // The probe of raft-remove-peer accepts an unknown name, because a removed member need not be a configured node.
       const refusing = operations.filter(({ name }) => subject.name !== "vault.raft-remove-peer" || name !== "probe");
       for (const { ask } of refusing) expect(await settle(ask(context))).toMatchObject({ reason: "not-found" });
     });
@@ -190,7 +197,8 @@ function contract(subject: Check | Action, operations: readonly Operation[]): vo
         }
         const changed = calls.filter(changesSomething);
         if (!changes) expect(changed).toEqual([]);
-        // A whole cluster is sealed node by node; nobody is called twice.
+        // An action may change several nodes, as sealing a cluster does, but it must not send a node the same call
+        // twice.
         else expect(new Set(changed.map(({ node, path }) => `${node} ${path}`)).size).toBe(changed.length);
       });
     });
@@ -228,7 +236,7 @@ function contract(subject: Check | Action, operations: readonly Operation[]): vo
   });
 }
 
-/** Builds the context of a fake cluster, with services that hang when all of its nodes do; its time stands still. */
+/** Builds the action context of a fake cluster, with a fixed clock. Its services hang if all nodes hang. */
 export function contextOf(fake: FakeCluster, signal: AbortSignal = new AbortController().signal): ActionContext {
   const hanging = fake.cluster.nodes.every(({ name }) => fake.node(name).state === "hanging");
   const services = createFakeServices(fake.calls, hanging);

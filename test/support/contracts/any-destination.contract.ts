@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { BackupDestination } from "../../../src/backup/listing.ts";
 
-/** A destination without a backup at first, whether it holds files or only reports. */
+/** A destination that starts without any backup. It may hold files, or only reports of backups. */
 export type AnyDestinationFixture = AsyncDisposable & {
   readonly destination: BackupDestination;
   /** Makes a backup now. */

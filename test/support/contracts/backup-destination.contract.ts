@@ -6,9 +6,8 @@ import { anyDestinationContract } from "./any-destination.contract.ts";
 export type DestinationFixture = AsyncDisposable & {
   readonly destination: BackupDestination;
   readonly put: (name: string, bytes?: number) => Promise<void>;
-  /** Has time go on: what is put from now on is newer than all before it. */
+  /** Lets time pass, so that objects written afterwards are newer than all earlier objects. */
   readonly tick: () => Promise<void>;
-  /** Writes a second name for an object, with the same content. */
   readonly copy: (from: string, to: string) => Promise<void>;
   /** Removes the directory or bucket itself. */
   readonly remove: () => Promise<void>;

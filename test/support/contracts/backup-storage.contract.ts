@@ -11,7 +11,7 @@ import { backupDestinationContract, type DestinationFixture as ListingFixture } 
 /** An empty destination without a prefix, and ways to reach it that do not pass through the code under test. */
 export type StorageFixture = ListingFixture & {
   readonly destination: StorageDestination;
-  /** Counts what unfinished writes hold. Absent if the server neither shows that nor lets it be removed. */
+  /** Counts the unfinished uploads. Absent if the server can neither list nor remove them. */
   readonly unfinished?: () => Promise<number>;
 };
 

@@ -6,8 +6,9 @@ import type { VaultNode } from "../../../src/vault/node.ts";
 const HOUR = 3_600_000;
 
 /**
- * What holds of a server with a PKI at `pki/`, whose issuer `root` has 23 hours left, whose role `web` has a TTL of a
- * day, and whose CRL is new and published. `printed` has the rights of `pkiPolicy`, and `bare` has none.
+ * The contract for reading a PKI mount. The server must have a PKI at `pki/`, whose issuer `root` has 23 hours left,
+ * whose role `web` has a TTL of a day, and whose CRL is new and published. The node `printed` uses a token with the
+ * rights of `pkiPolicy`, and `bare` uses a token without them.
  */
 export function clientsContract(nodes: () => { readonly printed: VaultNode; readonly bare: VaultNode }): void {
   const read = async (node: VaultNode) => {

@@ -38,7 +38,10 @@ const LABEL = /^[a-z]+(?:_[a-z]+)*$/u;
 const AUTO_UNSEAL = { type: "awskms", recoverySeal: true };
 const ENTERPRISE = { hasVaultOnlyKeys: true, enterprise: true, version: "2.0.4+ent" };
 
-/** Healthy clusters of both products: neither has every path, nor is queried for every one it has. */
+/**
+ * Healthy clusters of both products. Several are needed, because a collector does not query all of its paths on any one
+ * cluster.
+ */
 const HEALTHY: readonly (Pick<FakeNode, "health" | "seal"> & { readonly name: string })[] = [
   { name: "OpenBao" },
   { name: "OpenBao with auto-unseal", seal: AUTO_UNSEAL },
@@ -65,7 +68,7 @@ async function run(
   return outcome;
 }
 
-/** What every collector keeps; `create` gives a fresh one. */
+/** The contract of every collector. `create` returns a new collector each time. */
 export function collectorContract(create: () => Collector): void {
   const collector = create();
 
@@ -136,14 +139,16 @@ function outputContract(create: () => Collector): void {
     const called = mergePolicy(
       clusters.flatMap(({ calls }) => calls).map(({ path, capabilities }) => ({ path: patternOf(path), capabilities })),
     );
-    // What works on its own clock calls nobody in a scrape; its own tests compare its calls with its policy.
+    // A collector that polls on its own schedule sends no request during a scrape. Its own tests check its policy.
     const permitted = requestsInScrapes(collector) ? mergePolicy(collector.policy).filter(isUsedByFakes) : [];
     const isUsual = (rule) => collector.name !== "problems" || !isOnSuspicion(rule);
     expect(called.filter(isUsual)).toEqual(permitted.filter(isUsual));
     const held = collector.policy.flatMap(({ capabilities }) => capabilities);
     expect(held.filter((capability) => !["read", "list", "sudo"].includes(capability))).toEqual([]);
 
-    /** The rule of the policy that permits a path; `*` at its end stands for what follows, if anything does. */
+    /**
+     * Returns the policy pattern that permits a path. A `*` at the end of a pattern matches a non-empty last segment.
+     */
     function patternOf(path: string): string {
       const segments = path.split("/");
       const fits = (rule: string): boolean => {
@@ -187,7 +192,7 @@ function faults(create: () => Collector): void {
   it("does nothing with a cluster without nodes but says so", async () => {
     const { failure } = await run(create(), fakeCluster({ nodes: [] }));
 
-    // The problems say themselves what is unknown.
+    // The `problems` collector does not fail here, because it reports what is unknown in its metrics.
     const says = needsToken && create().name !== "problems";
     expect(failure?.reason).toBe(says ? "no-leader" : undefined);
   });

@@ -8,7 +8,9 @@ type Subject = {
   /** Default: all. */
   readonly rows?: RegExp;
   readonly start: (shape: Shape) => Promise<Deployment>;
-  /** Asserts the alerts of the shipped rules, where there is a Prometheus: none, or at least this one. */
+  /**
+   * Asserts that `alert` is raised, or without `alert` that no alert is. Set only for subjects that have a Prometheus.
+   */
   readonly expectAlert?: (watching: Watch, alert?: string) => Promise<void>;
 };
 
@@ -95,7 +97,7 @@ const nonVoters: Row["play"] = async (deployment, subject) => {
 const standby: Row["play"] = async (deployment, subject) => {
   await using watching = await watch(deployment, { nodes: [{ name: "entry", address: deployment.nodes[1]?.address }] });
   expect(await expectQuiet(watching, subject, 3)).toEqual([expect.stringContaining("the leader's own metrics")]);
-  // A standby's own page says that there are none.
+  // A standby's own metrics report no leases, so sealwatch must not export that count.
   expect(await watching.scrape()).not.toMatch(/^sealwatch_leases\{/mu);
   await deployment.seal("vault-2");
   await expectProblems(watching, "sealed-node vault-2");

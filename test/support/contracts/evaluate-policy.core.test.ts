@@ -92,7 +92,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "a real server", (product) => {
     await started.disposeAsync();
   });
 
-  /** What a token may do on `path`, if its policy gives one capability on each of these patterns. */
+  /** Returns a token's capabilities on `path`. `rules` maps each pattern of the token's policy to one capability. */
   async function capabilitiesOn(path: string, rules: Readonly<Record<string, string>>): Promise<readonly string[]> {
     const node = await server.activeNode();
     const policy = Object.entries(rules).map(([rule, what]) => `path "${rule}" { capabilities = ["${what}"] }`);

@@ -3,7 +3,10 @@ import { outcomes } from "../../../src/diagnosis/facts/outcomes.ts";
 import { findDecidingRules } from "../../../src/diagnosis/policies/match-rules.ts";
 import { mergePolicy, type PolicyRule } from "../../../src/lib/vault-policy.ts";
 
-/** What is wrong with a policy for these calls: calls that it does not permit, and rules that no call needs, whole or in part. */
+/**
+ * `uncovered` lists the calls that a policy does not permit. `unused` lists the rules, or parts of rules, that no call
+ * needs.
+ */
 export type PolicyEvaluation = { readonly uncovered: readonly PolicyRule[]; readonly unused: readonly PolicyRule[] };
 
 /** Compares a declared policy with what calls need, as Vault does: of the rules that fit a path the most specific one decides alone. */
@@ -27,7 +30,10 @@ function ruleFor(declared: readonly PolicyRule[], path: string): PolicyRule | un
   return findDecidingRules(rules, { path, isList: false, product: "vault" })[0];
 }
 
-/** For fakes with few mounts and no namespace. test/system/deployments/namespaces.slow.test.ts uses the rules that they do not. */
+/**
+ * Like `evaluatePolicy`, for fake clusters with few mounts and no namespace. It ignores the rules that the fakes never
+ * use. test/system/deployments/namespaces.slow.test.ts covers those rules.
+ */
 export function evaluateWithoutNamespaces(
   declared: readonly PolicyRule[],
   needed: readonly PolicyRule[],
@@ -37,13 +43,16 @@ export function evaluateWithoutNamespaces(
   return { uncovered, unused: unused.filter((rule) => isUsedByFakes(rule) && !(diagnoses && isOnSuspicion(rule))) };
 }
 
-/** The diagnosis reads these only for a mount that fails or hangs: test/diagnosis/outcomes. */
+/**
+ * Whether the diagnosis needs this rule only for a mount that fails or hangs. test/diagnosis/outcomes covers these
+ * rules.
+ */
 export function isOnSuspicion({ path }: PolicyRule): boolean {
   return outcomes.policy.some((rule) => rule.path === path && rule.isOptional === true);
 }
 
 export function isUsedByFakes({ path }: PolicyRule): boolean {
-  // test/actions/checks/mount-status.test.ts has the other kinds of mount.
+  // The fakes lack these kinds of mount. test/actions/checks/mount-status.test.ts covers them.
   if (/^(?:sys\/mounts\/)?pki|^auth\/\+\/config$|^sys\/locked-users$/u.test(path)) return false;
   return !/^\+\/|^sys\/(?:namespaces|leases\/lookup)\/$/u.test(path);
 }

@@ -26,16 +26,16 @@ const FAULTS = {
 
 export type KeyFault = keyof typeof FAULTS;
 
-/** `forbidden`: enabled, and sealwatch may describe it but not use it. */
+/** `forbidden` means that the key is enabled, and that sealwatch may describe it but not use it. */
 export type Situation = KeyFault | "enabled" | "forbidden";
 
 type Provider = {
   /** A key in this situation, with `roundTrip: true` where the provider has one. */
   readonly keyThatIs: (situation: Situation) => Promise<Key>;
-  /** What this provider cannot be, or what its server cannot show. */
+  /** The situations that this provider does not have, or that its test server cannot simulate. */
   readonly never?: readonly Situation[];
   readonly hasRoundTrip?: boolean;
-  /** Besides those with `canary` in them. */
+  /** Secrets that must not appear in any output. Strings that contain `canary` are checked anyway. */
   readonly secrets?: () => readonly string[];
 };
 
@@ -110,7 +110,7 @@ export async function readOnce(key: Key) {
   return { ...reading, ...reportOn(key, reading) };
 }
 
-/** An address on loopback where a server of the test was a moment ago. */
+/** Returns a loopback address at which nothing listens, by starting a server and closing it again. */
 export async function closedAddress(): Promise<string> {
   await using server = await serveHttp((response) => void response.end());
   return server.endpoint;

@@ -15,10 +15,10 @@ import {
 } from "../../../src/vault/endpoints/keys.ts";
 import { sealBackendStatus } from "../../../src/vault/endpoints/seal.ts";
 
-/** A product, and for HashiCorp's Vault whether it is 1.x or 2.x. */
+/** A server product. `vault` is HashiCorp Vault 1.x, and `vault-2` is 2.x. */
 export type ServerLine = ServerProduct | "vault-2";
 
-/** What a ceremony says that was not begun, with a threshold of two. */
+/** The status of a key ceremony that has not been started, with a threshold of two shares. */
 export const IDLE: CeremonyStatus = { started: false, progress: 0, required: 2 };
 
 /** The outcome of a call: its response, `done` when it has none, or the reason for which it failed. */
@@ -52,26 +52,29 @@ export const PATHS_APART: readonly ({ readonly endpoint: Endpoint<unknown>; read
   { endpoint: licenseStatus, openbao: "not-found", vault: "not-found" },
 ];
 
-/** An endpoint, and the line that a policy needs for it. */
+/** An endpoint, and the policy line that permits it. */
 export type Guarded = { readonly endpoint: Endpoint<unknown>; readonly line: string };
 
-/** Where the products do the same in another way; what has no line here is alike. */
+/** The behaviour in which the products differ. They are alike in everything that has no field here. */
 export type ProductFacts = {
   readonly rootToken: Endpoint<CeremonyStatus>;
   readonly newShares: Endpoint<CeremonyStatus>;
-  /** Those of the ceremonies that take a token. */
+  /** The key ceremony endpoints that require a token. */
   readonly guardedCeremonies: readonly Guarded[];
-  /** Whether a standby reports new key shares that are being made on the active node. */
+  /** Whether a standby reports a rekey that is in progress on the active node. */
   readonly newSharesOnStandby: boolean;
-  /** Of reading `sys/host-info` on a standby. */
+  /** The outcome of reading `sys/host-info` on a standby. */
   readonly hostInfoOnStandby: Outcome;
-  /** The audit devices that the server's configuration file declares, and what comes of disabling the first. */
+  /**
+   * The audit devices that the server's configuration file declares. `disablingAudit` is the outcome of disabling the
+   * first.
+   */
   readonly declaredAudit: readonly string[];
   readonly disablingAudit: Outcome;
   readonly sealingStandby: Outcome;
-  /** What a node says that runs while it is removed. */
+  /** The health response of a node that is still running after it was removed from raft. */
   readonly removed: Partial<SysHealth>;
-  /** What a standby says that has lost its leader for a while. */
+  /** The health response of a standby that has had no leader for a while. */
   readonly leaderless: Partial<SysHealth>;
 };
 
@@ -90,7 +93,6 @@ const VAULT: ProductFacts = {
 
 const withToken = <T>(endpoint: Endpoint<T>): Endpoint<T> => ({ ...endpoint, token: "read" });
 
-/** The facts of each. */
 export const PRODUCTS: Readonly<Record<ServerLine, ProductFacts>> = {
   openbao: {
     rootToken: rootTokenGenerationStatus,
@@ -122,7 +124,7 @@ export const PRODUCTS: Readonly<Record<ServerLine, ProductFacts>> = {
   },
 };
 
-/** The nonce of a ceremony that was begun: without it Vault does not cancel the making of new key shares. */
+/** Returns the nonce of a started key ceremony. Vault needs the nonce to cancel a rekey. */
 export function nonceOf(begun: unknown): string {
   const { nonce, data } = begun as { readonly nonce?: string; readonly data?: { readonly nonce: string } };
   return nonce ?? data?.nonce ?? "";

@@ -3,7 +3,7 @@ import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 
-/** SingleServer is one server without raft and without high availability, initialised and unsealed; simulated or real. */
+/** A simulated or real server without raft or high availability. It is initialised and unsealed. */
 export type SingleServer = AsyncDisposable & {
   readonly address: string;
   readonly rootToken: string;
@@ -11,7 +11,7 @@ export type SingleServer = AsyncDisposable & {
   readonly storage: string;
 };
 
-/** What a server whose storage is its own (`inmem`, `file`) says of who leads and of raft. */
+/** The contract of a single server with `inmem` or `file` storage: what it reports about the leader and about raft. */
 export function singleServerContract(start: () => Promise<SingleServer>): void {
   let server: SingleServer;
   let cluster: VaultCluster;

@@ -18,7 +18,7 @@ const LOOKUPS: readonly { readonly endpoint: Endpoint<unknown>; readonly line: s
   { endpoint: leaseById("auth/token/create/h1"), line: `path "sys/leases/lookup" { capabilities = ["update"] }` },
   { endpoint: tokenByAccessor("a1"), line: `path "auth/token/lookup-accessor" { capabilities = ["update"] }` },
 ];
-/** The program never reads its own accessor. */
+/** This endpoint is defined here, because sealwatch itself never reads its token's accessor. */
 const OWN_ACCESSOR: Endpoint<string> = {
   path: "auth/token/lookup-self",
   token: "read",

@@ -14,7 +14,10 @@ import { createVaultTransport } from "../../../src/vault/transport.ts";
 import { IDLE, nonceOf, outcomeOf, PATHS_APART, PRODUCTS, type Guarded, type ServerLine } from "./products.ts";
 import type { ContractCluster } from "./vault.contract.ts";
 
-/** The cluster under contract, and our view of it with another token than root's. */
+/**
+ * `server` is the cluster under test. `open` returns sealwatch's client for it, optionally with a token other than
+ * root.
+ */
 export type SystemContractOptions = {
   readonly product: ServerLine;
   readonly server: () => ContractCluster;
@@ -188,7 +191,7 @@ export function systemContract({ product, server, open }: SystemContractOptions)
   });
 }
 
-/** A transport to one node that may change it, with the root token. */
+/** Creates a transport to one node that can send write requests, with the root token. */
 function changing(server: ContractCluster, name: string) {
   const node = server.nodes.find((each) => each.name === name);
   if (node === undefined) throw new Error(`no node is called ${name}`);

@@ -20,7 +20,7 @@ import { changesContract } from "./vault-changes.contract.ts";
 import { leasesContract } from "./vault-leases.contract.ts";
 import { systemContract } from "./vault-system.contract.ts";
 
-/** ContractCluster is three nodes, initialised, unsealed, led, with a Shamir seal; simulated or real. */
+/** A simulated or real cluster of three nodes with a Shamir seal. It is initialised and unsealed, and has a leader. */
 export type ContractCluster = AsyncDisposable & {
   readonly name: string;
   readonly nodes: readonly { readonly name: string; readonly address: string; readonly raftNodeId: string }[];
@@ -28,7 +28,7 @@ export type ContractCluster = AsyncDisposable & {
   readonly caFile: string | undefined;
   readonly rootToken: string;
   readonly createToken: (rules: readonly PolicyRule[]) => Promise<string>;
-  /** Each does nothing when it is already so. */
+  /** These four functions do nothing if the node is already in the requested state. */
   readonly seal: (name: string) => Promise<void>;
   readonly unseal: (name: string) => Promise<void>;
   readonly stop: (name: string) => Promise<void>;
@@ -112,7 +112,7 @@ export function vaultContract(product: ServerLine, start: () => Promise<Contract
       const [standby] = others(cluster, await cluster.activeNode());
       await server.stop(nameOf(standby));
 
-      // By connections of its own: one that was open before breaks instead.
+      // A new client is needed to see "connection refused". A connection that was already open would break instead.
       await expect(open().node(nameOf(standby)).health()).rejects.toMatchObject({
         reason: "unreachable",
         message: `cannot read sys/health on ${nameOf(standby)}: nothing listens at ${standby?.address ?? ""} (connection refused); check that the server runs`,
@@ -358,7 +358,7 @@ function openCluster(server: ContractCluster, options: OpenOptions): VaultCluste
   });
 }
 
-/** Adds the header by which a standby returns 307 instead of forwarding: the product never sends it. */
+/** Adds the header that makes a standby return 307 instead of forwarding. sealwatch itself never sends this header. */
 function unforwarded(server: ContractCluster): NonNullable<ClusterDependencies["transportFor"]> {
   return ({ name, address }) => {
     const tls = createReloadingTls({ caFile: server.caFile }, { section: "tls" });
@@ -398,7 +398,7 @@ async function restartSealed(server: ContractCluster): Promise<void> {
   await Promise.all(server.nodes.map(async ({ name }) => await server.start(name)));
 }
 
-/** Undoes whatever a test did, and waits until the cluster is led and every other node follows. */
+/** Starts and unseals every node, and waits until all nodes follow one leader. */
 async function heal(server: ContractCluster): Promise<void> {
   await Promise.all(server.nodes.map(async ({ name }) => await server.start(name)));
   await Promise.all(server.nodes.map(async ({ name }) => await server.unseal(name)));

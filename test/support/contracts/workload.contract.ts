@@ -3,7 +3,7 @@ import { evaluateEviction } from "../../../src/actions/shared/kubernetes/budgets
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { Pod, Workload } from "../../../src/kubernetes/workload.ts";
 
-/** The StatefulSet `vault` with three ready pods, a budget that spares one, and self-healers that do nothing. */
+/** The StatefulSet `vault` with three ready pods, a disruption budget of one pod, and self-healers that do nothing. */
 export type WorkloadFixture = {
   readonly workload: Workload;
   /** A new pod is not ready until this is called. */
@@ -78,7 +78,7 @@ export function workloadContract(fixture: () => WorkloadFixture): void {
     await expect(evict({ ...sealed, uid: first.uid })).rejects.toMatchObject({ reason: "refused" });
 
     expect(evaluateEviction(sealed, budgets).allows).toBe(true);
-    // Its status may still be changing, and with it its resourceVersion.
+    // The pod's status may still be changing, which changes its resourceVersion and fails the eviction.
     await waitFor("the eviction", async () => await evict(await podWhere("vault-2", () => true)).then(() => true));
     await podWhere("vault-2", ({ uid }) => uid !== sealed.uid);
     await fixture().unseal("vault-2");

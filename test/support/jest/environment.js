@@ -6,7 +6,7 @@ import { tierOf } from "../tiers.ts";
 
 const TIMEOUT = Symbol.for("TEST_TIMEOUT_SYMBOL");
 
-/** The process itself is where tests run. What Jest and a test file change in it is put back after the file. */
+/** Runs tests in the worker process itself. After each test file, it restores what Jest and the file changed there. */
 // oxlint-disable-next-line no-default-export -- Jest takes the default export
 export default class ProcessEnvironment {
   global = globalThis;
@@ -25,7 +25,8 @@ export default class ProcessEnvironment {
   }
 
   async setup() {
-    // Jest maps positions to sources before it compiled them. Types are blanked out here, so V8's own positions are right.
+    // Jest's hook maps stack positions back to the uncompiled source. Node only blanks out types, so V8's positions are
+    // already right.
     Reflect.deleteProperty(Error, "prepareStackTrace");
   }
 
@@ -46,7 +47,7 @@ export default class ProcessEnvironment {
     Reflect.deleteProperty(globalThis, TIMEOUT);
   }
 
-  /** Jest requests a context to compile modules in; Node loads them (runtime.js). */
+  /** Jest asks for a VM context to compile modules in. There is none, because Node loads the modules (runtime.js). */
   getVmContext() {
     return null;
   }

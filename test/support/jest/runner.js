@@ -4,7 +4,10 @@ import { committedDurations, formatRemaining, recordedDurations } from "../resul
 import { passedFiles, readRecords, settingsDigest } from "../results/records.ts";
 import { tierOf } from "../tiers.ts";
 
-/** These hold servers, scrapes or clicks to a time: beside other tests they would measure those. */
+/**
+ * These files assert how fast servers, scrapes or clicks are. They run alone, because other tests would distort the
+ * times.
+ */
 const ALONE =
   /\/test\/(?:system\/(?:runbooks\/drills\/high-latency-|outages\/healthy|acceptance\/slack-rolling-restart)|exporter\/faults)/u;
 

@@ -3,7 +3,7 @@ import { relative } from "node:path";
 import { committedDurations, distribute, expectedSeconds, recordedDurations } from "../results/durations.ts";
 import { readRecords } from "../results/records.ts";
 
-/** Starts the longest files first: begun last, one of them would keep every other worker waiting. */
+/** Starts the longest files first. If a long file started last, all other workers would sit idle until it ended. */
 // oxlint-disable-next-line no-default-export -- Jest takes the default export
 export default class Sequencer {
   #root;
@@ -17,7 +17,7 @@ export default class Sequencer {
     return this.#rank(tests, durations).map(({ test }) => test);
   }
 
-  /** Uses no local record: shards that disagree about a duration would miss files. */
+  /** Uses only the committed durations. If shards disagreed about a duration, some files would run in no shard. */
   shard(tests, { shardIndex, shardCount }) {
     const shards = distribute(this.#rank(tests, committedDurations(this.#root)), shardCount, ({ seconds }) => seconds);
     return shards[shardIndex - 1].items.map(({ test }) => test);

@@ -26,7 +26,7 @@ export type Cluster = AsyncDisposable & {
   readonly rootToken: string;
   readonly unsealKeys: readonly string[];
   readonly caFile?: string | undefined;
-  /** Without it, sealwatch gets the root token. */
+  /** If the cluster lacks this function, sealwatch gets the root token. */
   readonly createToken?: (policyHcl: string) => Promise<string>;
 };
 
@@ -58,7 +58,7 @@ export type Installation<C> = AsyncDisposable &
     readonly configFile: string;
     /** The program's environment. Its token for the cluster is `VAULT`. */
     readonly env: Record<string, string> & Record<keyof typeof SECRETS | "VAULT", string>;
-    /** None of them may appear in any output. */
+    /** The installation's secrets, which must not appear in any output. */
     readonly secrets: () => readonly string[];
     /** Writes the configuration anew, with other values at some paths, such as `slack.channel`. Undefined leaves one out. */
     readonly configure: (changes: Readonly<Record<string, unknown>>) => Promise<string>;

@@ -17,7 +17,7 @@ export type ServedProcess = AsyncDisposable & {
   /** Makes it reload the configuration and the runbooks. */
   readonly hangUp: () => void;
   readonly get: (path: string, init?: RequestInit) => Promise<string>;
-  /** Waits until a page holds a text, and returns the page. */
+  /** Waits until the response at `path` contains the text, and returns that response. */
   readonly until: (path: string, text: string) => Promise<string>;
 };
 

@@ -12,7 +12,10 @@ export type Program<C> = Installation<C> & {
   /** The instance that was started last. */
   readonly app: ReadyApp;
   readonly log: () => string;
-  /** Stops the program, and returns what starts it again at its address, with what `configFile` and `env` hold by then. */
+  /**
+   * Stops sealwatch, and returns a function that restarts it at the same address. The restart reads `configFile` and
+   * `env` again.
+   */
   readonly stopApp: () => Promise<() => Promise<void>>;
   /** Reads `/metrics`, as Prometheus does: sealwatch polls the cluster, and remembers what it saw. */
   readonly scrape: () => Promise<string>;
@@ -20,7 +23,9 @@ export type Program<C> = Installation<C> & {
   readonly webhook: Webhook;
   /** Runs a subcommand with the same configuration, and returns what it printed. */
   readonly terminal: (...args: readonly string[]) => Promise<string>;
-  /** Says as Alertmanager that an alert with these labels fires or is resolved. Cluster and severity are added. */
+  /**
+   * Sends a firing or resolved alert with these labels, as Alertmanager would. It adds the cluster and severity labels.
+   */
   readonly alert: (status: "firing" | "resolved", labels: Readonly<Record<string, string>>) => Promise<void>;
 };
 

@@ -17,7 +17,10 @@ export function committedDurations(root: string): Durations {
   return JSON.parse(readCommitted(root, DURATIONS) ?? "{}") as Durations;
 }
 
-/** Each file's latest pass, at any commit. A run on one product takes precedence if `oneProduct`, and otherwise yields. */
+/**
+ * Returns the duration of each file's latest pass, at any commit. With `oneProduct`, passes on one product take
+ * precedence. Otherwise complete passes do.
+ */
 export function recordedDurations(records: readonly FileRecord[], oneProduct: boolean): Durations {
   const scopes = oneProduct ? ["complete", "one-product"] : ["one-product", "complete"];
   const passes = scopes.flatMap((wanted) =>

@@ -1,4 +1,6 @@
-/* A full run takes only one product for most slow tests that exist for both Vault and OpenBao. */
+/*
+ * Most slow tests exist for both Vault and OpenBao. A full run executes each of them on only one of the two products.
+ */
 import { createHash } from "node:crypto";
 import { tierOf } from "../tiers.ts";
 import { runbookOf } from "./subjects.ts";
@@ -16,22 +18,28 @@ export type TestNode = {
 /** Appended to the title of a skipped test, for the reader and for the reporter. */
 export const OTHER_PRODUCT = " (runs on the other product)";
 
-/** The subject of these is how the products differ: in their answers, their commands or their operators. */
+/** These files run on both products, because they test how the products differ in responses, commands or operators. */
 const ON_BOTH = /contract|drills\/(?:emergency-seal-commands|upgrade-under-operator)[.]/u;
 
-/** Undefined for both. Fixed for a commit, so a resumed run agrees; and for a runbook, so its row is complete. */
+/**
+ * Picks the product for a test file, or undefined for both. The choice is fixed for a commit, so that a resumed run
+ * makes the same choice. All files of a runbook get the same product, so that its row in the results table is complete.
+ */
 export function productFor(file: string, commit: string): Product | undefined {
   const subject = runbookOf(file) ?? file;
   if (tierOf(file) !== "slow" || ON_BOTH.test(file)) return undefined;
   return createHash("sha256").update(`${commit} ${subject}`).digest().readUInt8() % 2 === 0 ? "vault" : "openbao";
 }
 
-/** Skips the other product's tests that `product` has too: those whose suites differ only in the product's name. */
+/**
+ * Skips each test of the other product that also exists for `product`. Two tests match if their suites differ only in
+ * the product's name.
+ */
 export function skipOtherProduct(root: TestNode, product: Product): void {
   const tests = listTests(root, []);
   const covered = new Set(tests.filter((each) => each.product === product).map(({ key }) => key));
   const isDuplicate = (each: ListedTest): boolean => each.product !== product && covered.has(each.key);
-  // Tests that share a `beforeAll` may build on each other, so one that must run keeps the others.
+  // Tests that share a `beforeAll` may depend on each other. If one of them must run, none of them is skipped.
   const neededSuites = new Set(
     tests
       .filter((each) => each.product !== product && !isDuplicate(each))

@@ -30,12 +30,15 @@ export function readRecords(root: string): readonly FileRecord[] {
   return [...lines].flatMap(parseRecord).sort((left, right) => left.at - right.at);
 }
 
-/** The commit that the saved table is of. Reruns come after its own records. */
+/** Returns the commit that the saved table describes. It is in the first record, because reruns are saved last. */
 export function savedCommit(root: string): string | undefined {
   return readCommitted(root, SAVED_RECORDS)?.split("\n", 1).flatMap(parseRecord)[0]?.commit;
 }
 
-/** Once committed, they let another machine continue the run. The unit tier is quicker to repeat than to keep. */
+/**
+ * Saves the records in the repository, so that another machine can continue the run. Unit tests are left out, because
+ * they are quick to repeat.
+ */
 export function saveRecords(root: string, records: readonly FileRecord[]): void {
   const lines = records.filter(({ file }) => tierOf(file) !== "unit").map((record) => `${JSON.stringify(record)}\n`);
   writeFileSync(join(root, SAVED_RECORDS), lines.join(""));
@@ -64,7 +67,10 @@ export function settingsDigest(env: NodeJS.ProcessEnv = process.env): string {
 
 type Run = Pick<FileRecord, "commit" | "settings"> & { readonly oneProduct: boolean };
 
-/** The files that `run` need not repeat. A later failure at the commit cancels a pass, whatever its settings were. */
+/**
+ * Returns the files that `run` need not repeat. A later failure at the same commit cancels a pass, even with other
+ * settings.
+ */
 export function passedFiles(records: readonly FileRecord[], run: Run): ReadonlySet<string> {
   const passed = new Set<string>();
   for (const { file, commit, settings, status, scope } of records) {

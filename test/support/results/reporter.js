@@ -26,7 +26,7 @@ export default class ResultsReporter {
     const { rootDir } = this.#config;
     const ran = testResults.filter((test) => test.status === "passed" || test.status === "failed");
     const status = testExecError ? "error" : numFailingTests > 0 ? "failed" : "passed";
-    // A pass in `npm test` is of no use later, and each record costs a `git status`.
+    // Passes in `npm test` are not recorded. Nothing uses them later, and each record costs a `git status`.
     if (status === "passed" && (ran.length === 0 || (!FULL_RUN && tierOf(path) === "unit"))) return;
     this.#checkCommit();
     const record = {
@@ -43,7 +43,10 @@ export default class ResultsReporter {
     appendFileSync(join(rootDir, RESULTS, this.#name), `${JSON.stringify(record)}\n`);
   }
 
-  /** Workers cache modules, so undoing a change does not make the rest of the run count again. */
+  /**
+   * Once the working tree has changed, the rest of the run counts for no commit. Undoing the change does not help,
+   * because workers cache modules.
+   */
   #checkCommit() {
     if (this.#commit === undefined || testedCommit(this.#config.rootDir) === this.#commit) return;
     this.#commit = undefined;
@@ -59,7 +62,7 @@ export default class ResultsReporter {
   async #proofsOf(path, tests) {
     const proofs = [];
     for (const test of tests) {
-      // A test outside of any suite only says that a program is missing.
+      // A test outside of any suite proves nothing. It only reports that a required program is missing.
       const proof = test.ancestorTitles.length === 0 ? undefined : proofOf(path, test);
       if (proof === undefined) continue;
       if (!this.#versions.has(proof.server)) this.#versions.set(proof.server, await readVersion(proof.server));

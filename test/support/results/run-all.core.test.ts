@@ -37,7 +37,7 @@ function spawnScript(script: string, args: readonly string[], env = {}) {
   return spawnSync(process.execPath, [join(import.meta.dirname, script), ...args], options);
 }
 
-/** Ignoring a tier keeps it from writing the table, which needs drills. */
+/** Ignores the core tier, so that the command does not write the results table, which needs drills. */
 function run(args: readonly string[] = [], env = {}) {
   write(".cache/log", "");
   const { status, stderr } = spawnScript("run-all.ts", ["--ignoreProjects=core", "-i", ...args], env);

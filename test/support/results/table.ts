@@ -32,7 +32,10 @@ function ranOnOtherProduct(proof: Proof, records: readonly FileRecord[]): boolea
 
 type Result = { readonly passed: boolean; readonly version?: string };
 
-/** An error outside of the tests fails those that ran, or all of the file's if none did. */
+/**
+ * Returns a test's latest result. An error outside of the tests counts as a failure of the tests that ran. If none ran,
+ * it fails all tests of the file.
+ */
 function latestResult({ id, file }: Proof, records: readonly FileRecord[]): Result | undefined {
   return records
     .filter((record) => record.file === file)
@@ -50,7 +53,10 @@ function rowStatus(results: readonly Result[], tests: number): string {
   return results.length === tests ? "passed" : "partly run";
 }
 
-/** For each tier that is saved: its files, and how many passed whole, failed last, or have not run whole at `commit`. */
+/**
+ * Returns a row for each saved tier. It counts all files, and the files that passed, failed or did not run completely
+ * at `commit`.
+ */
 export function tierRows(files: readonly string[], records: readonly FileRecord[], commit: string): string[][] {
   const latest = latestByFile(records.filter((record) => record.commit === commit));
   return (["core", "slow", "soak"] as const).map((tier) => {
@@ -61,7 +67,9 @@ export function tierRows(files: readonly string[], records: readonly FileRecord[
   });
 }
 
-/** A pass of only some tests says nothing about their file. */
+/**
+ * Returns each file's latest record. Partial passes are ignored, because they do not show that the whole file passes.
+ */
 function latestByFile(records: readonly FileRecord[]): ReadonlyMap<string, FileRecord> {
   const decisive = records.filter(({ status, scope }) => status !== "passed" || scope !== "partial");
   return new Map(decisive.map((record) => [record.file, record]));

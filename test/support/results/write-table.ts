@@ -9,7 +9,7 @@ import { readRecords, savedCommit, saveRecords } from "./records.ts";
 import { listProofs } from "./subjects.ts";
 import { findReruns, resultRows, resultsPage, tierRows } from "./table.ts";
 
-/** Quicker unit files hardly affect the order, and there are hundreds. */
+/** Faster unit test files get no saved duration. There are hundreds of them, and they hardly affect the order. */
 const MIN_UNIT_SECONDS = 5;
 
 function fail(reason: string): never {

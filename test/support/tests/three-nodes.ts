@@ -25,7 +25,7 @@ const votersOf = async (cluster: OpenBaoCluster): Promise<readonly string[]> => 
   return data.config.servers.filter(({ voter }) => voter).map((server) => server.node_id);
 };
 
-/** What a cluster of three with a Shamir seal is and does in the hands of a test, whoever made its server. */
+/** Tests the helper that starts a real three-node cluster with a Shamir seal, for either product. */
 export function threeNodes(product: ServerProduct): void {
   let cluster: OpenBaoCluster;
 
