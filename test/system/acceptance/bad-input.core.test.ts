@@ -11,8 +11,8 @@ import { temporaryDirectory, type TemporaryDirectory } from "../../support/tempo
 import { serveProcess } from "../../support/program/serve-process.ts";
 
 /*
- * What people write wrongly: file, line, column, what was expected, the nearest known name, exit code 2; and a running instance goes on with
- * the last good set.
+ * For invalid input, sealwatch must name the file, line and column, what it expected and the nearest known name, and
+ * exit with code 2. A running instance must keep its last valid configuration and runbooks.
  */
 describe("bad input", () => {
   let directory: TemporaryDirectory;
@@ -46,7 +46,7 @@ describe("bad input", () => {
     file: () => string;
     change: (text: string) => string;
     command: (file: string) => string[];
-    /** A server starts with the good runbooks: only a configuration without any good cluster makes it exit. */
+    /** A server still starts with the valid runbooks. It exits only if the configuration has no valid cluster. */
     alsoRefusedBy: readonly string[];
     says: RegExp;
   }[] = [

@@ -30,7 +30,7 @@ const uuidOf = (name: string): string =>
     .toString("hex")
     .replace(/^(.{8})(.{4})(.{4})(.{4})/u, "$1-$2-$3-$4-");
 
-/** The form, what stands before the secret, the secret, and what follows it. */
+/** Each row has the form's name, the prefix, the secret and an optional suffix. */
 const FORMS = [
   ["Vault's service token", "hvs.", textOf("service", 90)],
   ["Vault's batch token", "hvb.", textOf("batch", 120)],
@@ -188,7 +188,7 @@ describe("no form of secret", () => {
     ).toEqual([]);
   });
 
-  // All at once, because `status` waits two seconds for an election in each of these clusters.
+  // All clusters are checked at once, because `status` waits two seconds for an election in each.
   it("that is put into the errors of a node comes out anywhere", async () => {
     await using servers = new AsyncDisposableStack();
     const commands: string[][] = [];

@@ -14,8 +14,8 @@ import { PEOPLE } from "../../support/slack-people.ts";
 import { serveProcess } from "../../support/program/serve-process.ts";
 
 /*
- * kill -9 between "attempted" and the response to remove-peer, on a real cluster: a proxy before each node holds the
- * call, once before the server got it and once after it did it.
+ * Kills sealwatch on a real cluster after it has recorded remove-peer as attempted, and before the response. A proxy in
+ * front of each node holds the call: once before the server gets it, and once after the server has executed it.
  */
 jest.setTimeout(240_000);
 
@@ -84,7 +84,7 @@ type Middle = { readonly config: string; readonly lost: string; readonly held: (
 /** Plays lost-peer through Slack to the call, and kills the process while the call is held. */
 async function killInTheMiddle(around: Surroundings, { config, lost, held }: Middle): Promise<string> {
   await using first = await serveProcess(config, around.env);
-  // The start waits for nothing of Slack; a command typed before the connection is lost, as in Slack.
+  // The start does not wait for Slack. A command that is typed before the connection is up is lost, as in real Slack.
   await waitFor("the connection to Slack", async () => (around.slack.connections() > 0 ? true : undefined));
   await around.slack.as(PEOPLE.alice).slash("/vault", `runbook lost-peer cluster=prod node=${lost}`);
   const isGone = numbered(ACTIONS.choose, 0);
@@ -119,7 +119,7 @@ async function approve(
   expect(response.outcome).not.toBe("errors");
 }
 
-/** What follows when the peer is removed. */
+/** Whether the run has reached the question that follows the peer's removal. */
 function asksForReplacement(run: OpenRun | FinishedRun): boolean {
   return run.status === "open" && run.phase.name === "asking" && run.phase.step === "replace";
 }

@@ -9,7 +9,7 @@ import { describeWith } from "../../support/real.ts";
 import { openPage, PHONE, startChromium } from "../../web/browser.ts";
 import { overBudget } from "../../web/page-budget.ts";
 
-/* The demo's buttons are enough to cause and to fix what the five usual runbooks are for. */
+/* The demo's buttons must be enough to cause and fix the incidents of the five main runbooks. */
 jest.setTimeout(400_000);
 
 const actor = (name: string, role: Actor["role"]): Actor => ({ id: name, name, role, groups: [] });
@@ -95,7 +95,7 @@ describeWith(["chromium"], "the demo", () => {
   beforeAll(async () => {
     demo = stack.use(await startDemoEnvironment({ vaultBin: undefined, port: 0, logger: silentLogger }));
     const browser = stack.use(await startChromium());
-    // So low that every form has to scroll.
+    // The viewport is short enough that every form has to scroll.
     ({ page } = await openPage(browser, demo.pageUrl, { viewport: { width: 1440, height: 600 } }));
     ({ page: phone } = await openPage(browser, demo.pageUrl, PHONE));
     await page.goto(demo.pageUrl);

@@ -6,7 +6,7 @@ import { describeWith } from "../../support/real.ts";
 import { flawsOf, openPage, PHONE, startChromium } from "../../web/browser.ts";
 import { demoPage } from "./demo-clicks.ts";
 
-/* A night by clicks alone: the demo's page, its chat, and sealwatch's own pages on a phone. */
+/* Handles an incident by clicks alone, on the demo's page, in its chat, and in sealwatch's web UI on a phone. */
 jest.setTimeout(240_000);
 
 describeWith(["chromium"], "the demo's page", () => {

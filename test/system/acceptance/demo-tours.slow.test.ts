@@ -7,7 +7,7 @@ import { flawsOf, openPage, PHONE, startChromium } from "../../web/browser.ts";
 import { demoPage } from "./demo-clicks.ts";
 import { createScreenshots } from "./screenshots.ts";
 
-/* One tour after the other on a phone, with no button but the guide's and the chat's. */
+/* Follows each tour on a phone, using only the buttons of the guide and the chat. */
 jest.setTimeout(300_000);
 
 describeWith(["chromium"], "the demo's guide", () => {

@@ -29,11 +29,11 @@ const FINDS_FAULT: readonly (readonly [line: RegExp, says: RegExp])[] = [
   [/^sealwatch run rebuild-from-snapshot /u, /Do not rebuild/u],
   [/^sealwatch why --policies /u, /No rule matches/u],
   [/^sealwatch why\b/u, /No audit log is connected/u],
-  // It starts all servers and evaluates them, but has no time for a fault.
+  // The shortened chaos run starts all servers and checks them, but has no time to inject a fault.
   [/^npm run chaos /u, /0 faults, .*nothing was proven/su],
 ];
 
-/** These go on until Ctrl-C, which comes when they have said this. */
+/** These commands run until Ctrl-C. The test sends it once they have printed this text. */
 const GOES_ON: readonly (readonly [line: RegExp, says: RegExp])[] = [
   [/^sealwatch serve /u, /sealwatch listens on/u],
   [/^sealwatch status --watch/u, /vault-2/u],

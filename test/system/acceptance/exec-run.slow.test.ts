@@ -110,7 +110,8 @@ describeWith(["openbao", "openssl"], "a run that has a configured program do its
     expect(await isThere(node)).toBe(true);
     const stored = JSON.stringify(await fixture.app.core.store.runs.read(carried.ended.run.id));
     expect(stored).toContain(`said to ${node.name}`);
-    // The shell makes PWD and the like for itself; HOME, which every test has, would come from us.
+    // The shell sets PWD and similar variables itself. HOME is set in every test, so it would show that the environment
+    // leaked.
     const names = [...stored.matchAll(/(?:"|\\n)(?<name>[A-Z_]+)=/gu)].map(({ groups }) => groups?.["name"] ?? "");
     expect(names).toEqual(expect.arrayContaining(["LANG", "PATH"]));
     expect(names.filter((name) => !["LANG", "OLDPWD", "PATH", "PWD", "SHLVL", "_"].includes(name))).toEqual([]);

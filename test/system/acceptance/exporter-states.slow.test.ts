@@ -26,7 +26,7 @@ import { serveProcess, type ServedProcess } from "../../support/program/serve-pr
  */
 jest.setTimeout(300_000);
 
-/** Prometheus' own time-out. Half of it is for the exporter, the other half for a machine that is busy with other tests. */
+/** Prometheus' scrape timeout. Half of it is for the exporter, and half is a margin for a busy machine. */
 const SCRAPE_S = 3;
 /** Making 20 000 leases keeps two cores busy for more than a minute. */
 const LEASES_PER_MOUNT = FULL_RUN ? 4000 : 400;
@@ -86,7 +86,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the exporter through the sta
     return await (await fetch(`${served.address}/metrics`, { headers })).text();
   };
 
-  /** Nodes by their part in a state, so that it does not matter who was elected. */
+  /** Maps node names to their roles in a state, so that the comparison does not depend on which node was elected. */
   const parts = (named: Readonly<Record<string, OpenBaoNode | undefined>>): Record<string, string> => {
     const known = Object.entries(named).flatMap(([part, node]) => (node === undefined ? [] : [[node.name, part]]));
     const others = bao.nodes.filter(({ name }) => !known.some(([node]) => node === name));
@@ -226,7 +226,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the exporter through the sta
     await active.kill();
     const survivor = left.find(({ name }) => name !== active.name) ?? first();
 
-    // Who is left goes on naming the dead leader for as long as it likes: that is no sign of life.
+    // The survivor may keep naming the dead leader for any length of time, so the leader series are not compared.
     await expectState("quorum-lost", parts({ survivor, killed: active }), /_leader_(?:info|known|views)\b/u);
   });
 

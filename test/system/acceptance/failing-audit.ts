@@ -3,7 +3,10 @@ import { join } from "node:path";
 import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { AUDIT_DEVICES } from "../../../src/demo/openbao/server-config.ts";
 
-/** Runs while every audit device of a node writes to a full disk: its files lead to /dev/full, and it opened them anew (SIGHUP). */
+/**
+ * Calls `run` while every audit device of a node fails. The audit files become links to /dev/full, and SIGHUP reopens
+ * them.
+ */
 export async function withFailingAudit(node: OpenBaoNode, run: () => Promise<void>): Promise<void> {
   const files = AUDIT_DEVICES.map(({ file }) => join(node.directory, file));
   for (const file of files) {

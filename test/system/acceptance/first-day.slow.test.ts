@@ -36,7 +36,7 @@ async function openShell(stack: AsyncDisposableStack, cluster: OpenBaoCluster): 
   return { cwd: join(home, "empty"), env };
 }
 
-/** Each is sent to the active node with the token of sealwatch's login. */
+/** The test sends each of these requests to the active node, with the token of sealwatch's login. */
 const CHANGES = [
   "PUT sys/step-down",
   "PUT sys/seal",
@@ -138,7 +138,7 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
       await run.ended;
       return run.said();
     };
-    // Its call has `onFailure: continue`, and must wait for the person all the same.
+    // This runbook's call has `onFailure: continue`, but the run must still wait for the person to make it.
     await byHand("sealwatch run rotate-keyring", new RegExp(`${program} operator rotate .*`, "u"));
     expect((await cluster.call(active, "GET", "sys/key-status")).body).toMatchObject({ data: { term: 2 } });
     await waitUntilSettled(cluster);

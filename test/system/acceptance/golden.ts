@@ -5,11 +5,11 @@ import { packageRoot } from "../../../src/lib/package/files.ts";
 
 const FOLDER = join(packageRoot, "test", "fixtures", "exposition");
 
-/** Values that are another at every scrape; what they must be is tested where they are made. */
+/** Series whose values change at every scrape. The tests of their collectors check the values. */
 const MOVING =
   /_(?:seconds|bytes|index_lag|encryptions|term|requests|seconds_total)$|^sealwatch_(?:leases|tokens|lease_walk_\w+|(?:cluster_leader_changes|requests|raft_commits|audit_writes)_total)$/u;
 
-/** Series that come by Vault's ten-minute gauges or by the clock of a walk, and not by the state of the cluster. */
+/** Series that depend on the timing of Vault's ten-minute gauges or of a lease walk, and not on the cluster's state. */
 const BY_THE_CLOCK = /^sealwatch_(?:build_info|tokens|leases_expiring|lease_walk_)|lease-walk/u;
 
 /**
@@ -22,7 +22,10 @@ const ELSEWHERE = /^sealwatch_(?:runs|run|runbook|part|problem|expiry|mount|requ
 /** Series that depend on the machine of the test, and on which node responded to the others when they joined. */
 const BY_CHANCE = /^sealwatch_(?:host_|server_|logins_total|login_seconds_total)/u;
 
-/** What a page says of a cluster in one state, comparable: names of nodes by their part, values that move and series that match left out. */
+/**
+ * Normalises a metrics page for comparison. It replaces node names with their roles, and drops changing values and the
+ * series that match `except`.
+ */
 export function comparable(page: string, parts: Readonly<Record<string, string>>, except?: RegExp): string {
   const lines = page.split("\n").filter((line) => line.startsWith("sealwatch_"));
   const included = lines.filter(
@@ -50,7 +53,7 @@ export async function settled(poll: () => Promise<string>): Promise<string> {
   );
 }
 
-/** Whether golden pages are to be written from what is seen, for people to read in the difference before they commit it. */
+/** Whether to overwrite the golden pages with the actual output. Review the diff before you commit it. */
 export const isUpdating = process.env["UPDATE_GOLDEN"] === "1";
 
 /** Gives the golden page of a state. */

@@ -28,8 +28,8 @@ const RUNBOOK = {
 };
 
 /*
- * A run from its gate to its end on a real OpenBao, where nothing that sealwatch holds before and after an approval can change anything:
- * the reading token has no line for a call, and the call's token is there for the call alone.
+ * Follows a run from its gate to its end on a real OpenBao. Before and after the approval, no token of sealwatch may
+ * change anything. The read token has no permission for the call, and the call's token exists only for that call.
  */
 describeWith(["openbao"], "a run whose approved call gets a token of its own", () => {
   let fixture: OperatorFixture;
@@ -56,7 +56,7 @@ describeWith(["openbao"], "a run whose approved call gets a token of its own", (
     expect(done).toMatchObject({ run: { status: "finished", result: "resolved" } });
     expect((await fixture.bao.activeNode()).name).not.toBe(leader.name);
 
-    // What the reading token could not have done.
+    // The read token could not have made this call.
     for (const node of fixture.bao.nodes) expect(await fixture.withToken(read, "PUT", "sys/step-down", node)).toBe(403);
     const call = fixture.exchanges.find(({ path }) => path === "sys/step-down");
     const [login = "", token = ""] = fixture.tokens();

@@ -78,9 +78,10 @@ describeWith(["openbao", "prometheus", "alertmanager", "openssl"], "a night", ()
     );
     expect(await approveInSlack(night, { person: "bob", runId, gate: "remove.1", phrase: "prod" })).toBe("approved");
 
-    // A new leader calls a dead voter healthy for some seconds. That resolves the alert, and a resolved alert closes the gate, which is another story.
+    // Holds Prometheus, because a new leader reports a dead voter as healthy for some seconds. That would resolve the
+    // alert and close the gate, which is not the subject of this test.
     prometheus.hold();
-    // The fact that everybody read before they agreed changes: another node leads.
+    // Changes a precondition that the approvers have seen, by making another node the leader.
     const leader = await cluster.activeNode();
     await cluster.call(leader, "PUT", "sys/step-down");
     await waitFor("another leader", async () => ((await cluster.activeNode()).name === leader.name ? undefined : true));
@@ -89,7 +90,7 @@ describeWith(["openbao", "prometheus", "alertmanager", "openssl"], "a night", ()
     expect(voided.run.gates[0]?.text).toMatch(/is now:/u);
     expect(await membersOf(night)).toContain(node);
 
-    // The new leader has to miss the node for a while; then people are asked again, from the beginning.
+    // Once the new leader has missed the node for a while, the run asks for all approvals again.
     const again = await askAgain(night, runId);
     expect(await approveInSlack(night, { person: "bob", runId, gate: again, phrase: "prod" })).toBe("approved");
     expect(await approveInSlack(night, { person: "carol", runId, gate: again, phrase: "prod" })).toBe("approved");
@@ -181,7 +182,7 @@ async function approveInSlack({ slack }: NightFixture, { person, runId, gate, ph
   return Object.values(response.errors).join(" ");
 }
 
-/** After a void the run stands at a new gate, or is stuck until the facts hold again and someone retries. */
+/** Waits for a new gate after a voided approval. If the run is stuck on its preconditions, this retries the step. */
 async function askAgain(night: NightFixture, runId: string): Promise<string> {
   return await waitFor(
     "a new gate",
@@ -203,7 +204,10 @@ async function membersOf({ cluster }: NightFixture): Promise<readonly string[]> 
   return data.config.servers.map(({ node_id: id }) => id);
 }
 
-/** The card says resolved for alert and run, the thread has one message a step that ran, and the store's chain is whole. */
+/**
+ * Expects the card to show the alert and the run as resolved, the thread to have one message per step that ran, and the
+ * store's hash chain to be intact.
+ */
 async function everythingAgrees({ slack, app }: NightFixture, card: StandInMessage, runId: string): Promise<void> {
   await slack.waitForMessage(
     (message) =>

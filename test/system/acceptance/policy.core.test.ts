@@ -25,8 +25,8 @@ import { startSurroundings, type Surroundings } from "./night-fixture.ts";
 import { settingsOf } from "../../support/program/settings.ts";
 
 /*
- * Least privilege on a real server: what `sealwatch policy` prints is enough (both nights run with nothing more), and whatever line of it is
- * missing, the error of the call that needs it names that line.
+ * Tests least privilege on a real server. The policy that `sealwatch policy` prints is enough (night.core.test.ts runs
+ * with nothing more). If any line is missing, the error of the call that needs it must name that line.
  */
 jest.setTimeout(240_000);
 
@@ -34,9 +34,12 @@ const signal = new AbortController().signal;
 
 const SUSPECT = { id: 1, accessor: "nobody-has-it", displayName: "token-ci", requests: 1 };
 
-/** Lines for what this server is not (Vault, Enterprise, unsealed by a KMS) and has not (leases to revoke, audit devices to disable): test/actions has them. */
+/**
+ * Policy lines that this server never needs, because it is not Vault, Enterprise or auto-unsealed, and has no leases to
+ * revoke or audit devices to disable. test/actions covers them.
+ */
 const ELSEWHERE = [
-  // A revocation does without, more slowly: the drill with thousands of children needs it.
+  // A revocation works without this line, but more slowly. The drill with thousands of child tokens needs it.
   "auth/token/renew-accessor",
   // The drills of rotate-database-root have a database, and run with exactly the printed policies.
   "database/config/*",
@@ -44,7 +47,7 @@ const ELSEWHERE = [
   "database/rotate-root/*",
   "database/static-roles/*",
   "sys/config/state/sanitized",
-  // Only the diagnosis requests it, and works without it.
+  // Only the diagnosis reads this path, and it works without it.
   "sys/ha-status",
   "sys/leases/lookup",
   "sys/leases/revoke-prefix/*",
@@ -62,7 +65,7 @@ describeWith(["openbao", "openssl"], "the policy that sealwatch prints", () => {
       tls: false,
       seal: { type: "shamir", shares: 1, threshold: 1 },
     });
-    // A list of quotas leads to a read of each: without one, the line for that is never needed.
+    // Creates a quota. Without one, sealwatch never reads a quota, and that policy line would never be needed.
     const leader = await around.cluster.activeNode();
     await around.cluster.call(leader, "POST", "sys/quotas/rate-limit/global", { rate: 100_000 });
     const settings = await settingsOf(around.configFile, around.env);
@@ -76,7 +79,7 @@ describeWith(["openbao", "openssl"], "the policy that sealwatch prints", () => {
         (line) => !/^path "(?:(?:sys\/mounts\/)?pki|auth\/\+\/config"|sys\/(?:locked-users|monitor)")/u.test(line),
       );
     const lines = all.filter((line) => !ELSEWHERE.some((path) => line.startsWith(`path "${path}"`)));
-    // Whatever stands here is in the policy, and this cluster is read whole without it.
+    // Every entry of ELSEWHERE must be in the policy, and this cluster must be fully readable without those entries.
     expect(all.length).toBe(lines.length + ELSEWHERE.length);
     expect(lines.length).toBeGreaterThan(10);
     // Vault's own gauge of leases appears some seconds after the start.
@@ -131,7 +134,10 @@ describeWith(["openbao", "openssl"], "the policy that sealwatch prints", () => {
   });
 });
 
-/** Finds the line in an error, which names the path and the capability of the call: the line of the policy may stand for many. */
+/**
+ * Builds a pattern that finds this policy line in an error. The error names the call's exact path, while the line may
+ * have wildcards.
+ */
 function standsFor(line: string): RegExp {
   const path = /^path "(?<path>[^"]+)"/u.exec(line)?.groups?.["path"] ?? line;
   const literal = path.replaceAll(/[.*+]/gu, String.raw`\$&`);
@@ -142,10 +148,13 @@ function standsFor(line: string): RegExp {
 /** Limits the calls in flight, because a busy machine must respond within 2 s. */
 const AT_ONCE = 6;
 
-/** Gives what was complained of. */
+/** Makes a call, and returns its error messages. */
 type Call = () => Promise<readonly string[]>;
 
-/** Makes every call that needs a token (with `missing` those that need that line), with a token that has these lines, and gives what was complained of. */
+/**
+ * Makes every call that needs a token, with a token that has these policy lines, and returns the error messages. With
+ * `missing`, it makes only the calls that need that line.
+ */
 async function complaintsWith(
   around: Surroundings,
   settings: Settings,
@@ -220,7 +229,7 @@ function namesOf(step: Step): readonly string[] {
   return "manual" in step && step.watch !== undefined ? [step.watch.check] : [];
 }
 
-/** What a runbook's inputs would give; a check or an action that wants something else belongs here. */
+/** Example inputs for checks and actions. If a check or an action needs other inputs, add them here. */
 const INPUTS: readonly Values[] = [
   {},
   { node: "vault-0" },

@@ -88,7 +88,7 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
   it("leads to a scrape, a delivered alert, connected logs, and a step-down that a second person approves", async () => {
     const prefix = await installed();
     await using stack = new AsyncDisposableStack();
-    // One product stands for clusters with an audit device, the other for those without.
+    // Vault is tested with an audit device, and OpenBao without, to cover both cases.
     const audit = product === "vault" ? AUDIT_DEVICES.slice(0, 1) : [];
     const cluster = stack.use(await openBaoForTest({ nodes: 3, product, bare: true, audit }));
     const { you, bob } = await openShells(await publicDirectory(stack), cluster, prefix);

@@ -26,7 +26,7 @@ async function watch(product: "vault" | "openbao", minutes: number): Promise<num
   await using home = await temporaryDirectory();
   const file = (name: string): string => join(home.path, name);
   await using cluster = await openBaoForTest({ product, nodes: 3 });
-  // A node reads the authority of its clients only at its start, so that one stays.
+  // The CA for client certificates is never renewed, because a node reads it only at its start.
   const clients = await createDatedAuthority(file("clients"));
   const renew = createRenewal(file, clients);
   await renew();
@@ -70,7 +70,10 @@ async function watch(product: "vault" | "openbao", minutes: number): Promise<num
   return counts.badScrapes + refused;
 }
 
-/** As a PKI does it: an authority is trusted one round before it signs and one round after. Certificate and key are written one after the other. */
+/**
+ * Renews certificates as a PKI does. A CA is trusted from one round before it signs until one round after. The
+ * certificate and the key are written one after the other.
+ */
 function createRenewal(file: (name: string) => string, clients: DatedAuthority): () => Promise<void> {
   const authorities: DatedAuthority[] = [];
   const addAuthority = async () =>

@@ -19,7 +19,7 @@ const VARIANTS = [
 export function createScreenshots(prefix: string) {
   let count = 0;
   return {
-    /** Leaves the page as on a phone at night. */
+    /** Saves a screenshot of each variant, and leaves the page at phone size in dark mode. */
     take: async (name: string, page: Page, subject?: Locator): Promise<void> => {
       if (DIRECTORY === undefined) return;
       const base = join(DIRECTORY, `${prefix}-${String(++count).padStart(2, "0")}-${name}`);

@@ -11,8 +11,8 @@ import { AUDIENCE, startIssuer, type Issuer } from "../../people/identity/issuer
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 
 /*
- * Everybody comes by `kubectl exec`, and so is the same user of the operating system: who they are is said by ID tokens alone. Removing a
- * peer takes two people who did not start it.
+ * With `kubectl exec`, everybody is the same operating system user, so only ID tokens identify people. Removing a peer
+ * needs two people who did not start the run.
  */
 describe("one terminal that many share", () => {
   it("distinguishes people by their ID tokens, and gives each human one vote", async () => {

@@ -8,18 +8,20 @@ import { transitionsOf } from "./rolling/transitions.ts";
 import { watchTruth, type Mismatch } from "./rolling/truth-watch.ts";
 
 /*
- * Two replicas on one PostgreSQL are replaced one after the other, twice, each at the moment of a click, while three people answer what runs
- * ask: a yes of one, two who type the cluster's name, work that is done; some press the same button at the same time.
+ * Two replicas on one PostgreSQL are replaced one after the other, twice, each at the moment of a click. Meanwhile
+ * three people answer the runs' prompts: gates for one approver, gates at which two type the cluster's name, and manual
+ * tasks. Some press the same button at the same time.
  */
-/** How long Slack may be untrue after a change. */
+/** How long Slack may show an outdated state after a change. */
 const TRUE_WITHIN_MS = 5000;
 /**
- * After so many edits within a minute the sender spreads the next ones over that minute, to stay within Slack's limit.
- * These people cause some seventy a minute, so a sender gets there when its successor is slow to start.
+ * After this many edits within a minute, the sender spreads further edits over that minute to stay within Slack's
+ * limit. These users cause about seventy edits a minute, so a sender reaches the limit when its successor is slow to
+ * start.
  */
 const BURST = { edits: 24, windowMs: 61_000 };
 const REPLACEMENTS = 4;
-/** From this one on Slack delivers everything twice. */
+/** From this replacement on, Slack delivers everything twice. */
 const TWICE_FROM = 2;
 
 describeWith(["postgresql"], "a rolling restart of two replicas in the middle of gates", () => {
@@ -59,13 +61,16 @@ describeWith(["postgresql"], "a rolling restart of two replicas in the middle of
       calls: [],
       errors: [],
     });
-    // A restart that nobody clicks through would prove little.
+    // The test would prove little if nobody clicked during the restarts.
     expect(people.pressed.length).toBeGreaterThanOrEqual(2 * REPLACEMENTS);
     expect(people.pressed.some(({ seen }) => seen === "told")).toBe(true);
   }, 360_000);
 });
 
-/** Each replacement but the first stops the sender, and the replica that takes over has made no edit yet. */
+/**
+ * Returns how long Slack may stay outdated. Each replacement except the first stops the sender, and the edit count then
+ * starts anew on the other replica.
+ */
 function allowedMs({ slack, took }: RollingFixture, { ms, until }: Mismatch): number {
   const began = until - ms;
   const takenOverAt = took.slice(1).findLast(({ at, end }) => at + end <= began)?.at ?? 0;
@@ -97,7 +102,7 @@ function keepStarting(fixture: RollingFixture) {
 async function allEnded({ store }: RollingFixture, cluster?: string): Promise<void> {
   const open = async () =>
     await store.runs.list({ open: true, limit: 100, ...(cluster === undefined ? {} : { cluster }) });
-  // A run that does not end shows in the verdict, with all that is known of it.
+  // The timeout is ignored here, because the final assertion reports an unfinished run with all its details.
   await waitFor("the end of all runs", async () => ((await open()).length === 0 ? true : undefined), {
     timeoutMs: 60_000,
     everyMs: 100,

@@ -38,7 +38,10 @@ type Scenario = {
   readonly seal?: "awskms";
   readonly members?: number;
   readonly breakIt?: (fixture: ScenarioFixture) => Promise<void> | void;
-  /** What somebody does outside Slack at a manual step that watches for it, by the step's path without rounds; others are confirmed in Slack. */
+  /**
+   * The work that somebody does outside Slack at a watched manual step, keyed by the step's path without rounds. All
+   * other manual steps are confirmed in Slack.
+   */
   readonly mend?: Readonly<Record<string, (fixture: ScenarioFixture) => Promise<void> | void>>;
   /** Alice's answers to questions, by step. */
   readonly answers?: Readonly<Record<string, string>>;
@@ -246,7 +249,7 @@ const PLAYS: readonly Scenario[] = [
   { runbook: "upgrade", begin: { command: "runbook upgrade prod version=2.7.2 snapshot=before.snap stable=1s" } },
 ];
 
-/** Whichever node the run asks for, the first that is sealed is as good. */
+/** Unseals the node that the current task names. */
 async function unsealNext({ cluster, app }: ScenarioFixture): Promise<void> {
   const [{ run } = { run: undefined }] = await app.core.runs.list({ limit: 1 });
   const text = run?.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
@@ -260,7 +263,8 @@ it("has a play for every builtin runbook", async () => {
   expect(PLAYS.map(({ runbook }) => `${runbook}.yaml`).sort()).toEqual(files.sort());
 });
 
-// A transport knows nothing of runbooks, so the plays take turns. Each transport gets cards, commands, forms and gates.
+// Runbooks do not depend on the transport, so the scenarios alternate between the two. Each transport gets cards,
+// commands, forms and gates.
 it.concurrent.each(PLAYS.map((play, index) => ({ ...play, mode: index % 2 === 0 ? "socket" : "http" }) as const))(
   "$runbook is carried out to its end by people who have nothing but Slack over $mode, and leaves no question, nothing refused, no secret",
   async ({ mode, ...scenario }) => {

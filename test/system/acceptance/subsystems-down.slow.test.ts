@@ -14,8 +14,9 @@ import { startTunnelProxy } from "../../support/tunnel-proxy.ts";
 import { serveProcess, type ServedProcess } from "../../support/program/serve-process.ts";
 
 /*
- * `sealwatch serve` as a process, with one part after the other down for real: metrics go on, the state says why, nothing is lost, and the part works
- * again by itself when the cause is gone.
+ * Runs `sealwatch serve` as a process, and really breaks one subsystem after the other. The metrics must continue, the
+ * subsystem's state must say why it failed, and nothing may be lost. The subsystem must recover by itself once the
+ * cause is gone.
  */
 
 const WEBHOOK = "a-webhook-token-of-tests";
@@ -89,7 +90,7 @@ const isRoot = process.platform === "linux" && process.getuid?.() === 0;
       await waitForSubsystem(served, "runs", "ready");
       await sendAlert({ ...served, token: WEBHOOK }, "firing", alertOf("Early"));
 
-      // Nothing is left for a write-ahead log that must grow.
+      // Fills the disk, so that the write-ahead log cannot grow.
       execFileSync("sh", ["-c", `dd if=/dev/zero of=${disk}/filler bs=4k 2>/dev/null || true`]);
       expect(await waitForSubsystem(served, "store", "failed")).toContain("the disk is full");
       await rm(join(disk, "filler"));
@@ -139,7 +140,7 @@ describe("failures that need a manual fix", () => {
     await waitForSubsystem(served, "slack", "ready");
     await rm(store);
     await waitForSubsystem(served, "store", "ready");
-    // What happened meanwhile, and what happens now, finds its card.
+    // After the store has recovered, alerts must reach Slack again.
     await sendAlert({ ...served, token: WEBHOOK }, "firing", alertOf("VaultNodeSealed"));
     await waitFor("a card", async () => (slack.messages().length > 0 ? true : undefined));
     await served.kill("SIGTERM");

@@ -12,8 +12,8 @@ import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-clus
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 
 /*
- * Slack is not there at all: lost-peer is started, gated and finished from terminals of three users of the operating system. A process may
- * change its user only as root; elsewhere this suite is left out.
+ * Without Slack, three operating system users start, approve and finish lost-peer from their terminals. Only root can
+ * change a process's user, so this suite is skipped for anyone else.
  */
 const isRoot = process.getuid?.() === 0;
 const MAIN = join(packageRoot, "src", "main.ts");
@@ -95,7 +95,8 @@ async function configure(
       },
     }),
   );
-  // Whoever answers in a terminal writes the store's file: here everybody may, in life a group of the operating system.
+  // Answering in a terminal writes to the store's file. Here everybody may write to it. In production, only one group
+  // may.
   openSqliteStore({ path }).close();
   await chmod(directory, 0o777);
   await chmod(path, 0o666);

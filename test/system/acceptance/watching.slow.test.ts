@@ -53,7 +53,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "two replicas on PostgreSQL, 
     await slack.waitForMessage((reply) => reply.threadTs === card.ts && holds(reply, "operator unseal"), PATIENCE_MS);
     await first.kill("SIGKILL");
     await node.unseal();
-    // The card shows the end of its run sooner: the alert waits for the dead replica's lock.
+    // Waits for the alert, which resolves later than the run ends, because the dead replica's lock must expire first.
     await slack.waitForMessage(({ text }) => text.startsWith("Resolved: VaultNodeSealed"), PATIENCE_MS);
 
     expect(cardsOf(around)).toEqual(["Resolved: VaultNodeSealed"]);
@@ -63,7 +63,8 @@ describeOnBoth(["vault", "openbao", "postgresql"], "two replicas on PostgreSQL, 
 describeOnBoth(["vault", "openbao", "alertmanager"], "sealwatch, which nothing scrapes,", (product) => {
   it("posts nothing for a quick restart with auto-unseal, and the quorum for a node that stays down", async () => {
     await using kms = await openBaoForTest({ product, nodes: 1 });
-    // With Vault's own timing, restarted nodes wait 15 to 30 s before they elect. That outage deserves its card.
+    // Uses fast elections. With Vault's default timing, restarted nodes wait 15 to 30 s to elect, and that outage
+    // rightly gets a card.
     await using around = await startSurroundings({
       product,
       nodes: 3,

@@ -38,10 +38,10 @@ export const runbook = Runbook.parse({
   ],
 });
 
-/** How long one call may take in this fixture: short, so that 1 000 deaths fit into minutes. */
+/** The time limit of one call. It is short, so that 1 000 kills take only minutes. */
 export const PERFORM_MS = 3000;
 
-/** What one process is made of. */
+/** The dependencies of one runner process. */
 export type ChaosOptions = {
   readonly store: Store;
   readonly vault: string;

@@ -6,8 +6,9 @@ import { openPostgresStore } from "../../../../src/runs/store/postgres/open.ts";
 import { createChaosService } from "./chaos-fixture.ts";
 
 /*
- * One process of the chaos suite: it carries runs until it is killed. It says its holder on a line of its own when it begins.
- * With the hook `stop-before-call` it stops itself when its call is recorded as attempted and about to leave: the locks are listed only then.
+ * One process of the chaos suite, which drives runs until it is killed. At its start, it prints its holder ID on one
+ * line. With the hook `stop-before-call`, it freezes itself after it has recorded a call as attempted and before it
+ * sends the call. That is the only moment at which the locks are listed.
  */
 const [port = "", database = "", vault = "", clusters = "", hook = ""] = process.argv.slice(2);
 

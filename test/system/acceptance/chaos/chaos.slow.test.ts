@@ -16,18 +16,19 @@ import { startCountingVault, type CountingVault } from "./counting-vault.ts";
 import { startRunner, type RunnerProcess } from "./runner-process.ts";
 
 /*
- * P2, R1, R2, R14: real processes on a real PostgreSQL, killed at random moments and in the middle of calls, while people approve and the
- * database itself is killed and restarted. The Vault counts: one approval, one call.
+ * Checks the promises P2, R1, R2 and R14 with real processes on a real PostgreSQL. The processes are killed at random
+ * moments and during calls, while people approve and the database is killed and restarted. The fake Vault counts the
+ * calls, and there must be one call per approval.
  */
 const KILLS = Number(process.env["SEALWATCH_CHAOS_KILLS"] ?? (FULL_RUN ? 250 : 60));
-/** Deaths in the middle of a call are the point of it all: without them this would prove little. */
+/** The minimum number of kills during a call. Without such kills, the test would prove little. */
 const KILLS_IN_CALLS = KILLS / 20;
 const SLOTS = 3;
 const RUNS_AT_ONCE = 8;
 const CLUSTERS = 4000;
 const CLASSIFIED_WITHIN_MS = 45_000;
 
-/** A death takes about half a second: 1 000 of them, and what they leave to be found out. */
+/** A kill takes about half a second. This allows for 1 000 kills, and for resolving the calls that they interrupt. */
 const TIMEOUT_MS = 20 * 60_000;
 
 const actor = (name: string, role: "responder" | "approver") => ({ id: name, name, role, groups: [] });
@@ -168,7 +169,7 @@ class TownState {
     this.#background = [];
   }
 
-  /** One process after the other: it begins, lives for a moment, and dies; the last one lives until all is done. */
+  /** Starts a process, kills it after a moment, and starts the next. The last process lives until all runs are done. */
   async #slot(): Promise<void> {
     while (!this.#over) {
       const started = Date.now();
@@ -187,7 +188,10 @@ class TownState {
     }
   }
 
-  /** A life is short: most deaths come while something is going on. On a slow machine that takes longer, as the beginning did. */
+  /**
+   * Waits a short random time, so that most kills interrupt some work. It scales with the start time, to suit slow
+   * machines.
+   */
   async #moment(beginningMs: number): Promise<void> {
     await new Promise((resolve) => void setTimeout(resolve, Math.random() * Math.max(900, beginningMs * 3)));
   }

@@ -14,13 +14,17 @@ import { startCountingVault } from "./counting-vault.ts";
 import { startRunner, type RunnerProcess } from "./runner-process.ts";
 
 /*
- * A process that stands still is worse than one that is dead: it goes on where it was. One stops when its call is recorded and about to leave,
- * another while its call is under way; both wake when others have taken their runs over.
+ * A frozen process is more dangerous than a dead one, because it later continues where it was. One process freezes just
+ * before it sends a recorded call, and another during its call. Both wake up after other processes have taken over
+ * their runs.
  */
 jest.setTimeout(180_000);
 
 const CLASSIFIED_WITHIN_MS = 45_000;
-/** What a holder's lease lasts; its last beat was at most one sweep (and a busy machine) before it stopped. */
+/**
+ * The duration of a holder's lease. Its last heartbeat came at most one sweep before it froze, or a little more on a
+ * busy machine.
+ */
 const LEASE_MS = 30_000;
 const BEAT_MS = 5000;
 const actor = (name: string, role: "responder" | "approver") => ({ id: name, name, role, groups: [] });
@@ -100,20 +104,20 @@ describeWith(["postgresql"], "processes that are suspended on PostgreSQL", () =>
     }
     expect([vault.arrived.get("c0"), vault.arrived.get("c1")]).toEqual([undefined, 1]);
 
-    // Both wake: the one would call now, the other learns what became of its call.
+    // Both processes wake up. The first is about to send its call, and the second gets its call's result.
     const asTheyWere = [await eventsOf(store, before), await eventsOf(store, during)];
     for (const [runner, holder] of [
       [first, firstHolder],
       [second, secondHolder],
     ] as const) {
       runner.signal("SIGCONT");
-      // It lives again when it was heard of twice: by then it has done what it was about to do.
+      // After two more heartbeats, the process has done whatever it was about to do.
       await untilHeardTwice(postgresql, database, holder ?? "");
     }
     expect([vault.arrived.get("c0"), vault.arrived.get("c1")]).toEqual([undefined, 1]);
     expect([await eventsOf(store, before), await eventsOf(store, during)]).toEqual(asTheyWere);
 
-    // A new approval, a new call, by the one that carries the run.
+    // A new approval leads to a new call, made by the process that now drives the run.
     for (const runId of [before, during]) await approve(runId);
     await waitFor("the end of both runs", async () =>
       (await store.runs.list({ open: true, limit: 2 })).length === 0 ? true : undefined,

@@ -26,7 +26,7 @@ const CONNECTIONS = 2;
 /** Two replicas of sealwatch as processes of their own on one PostgreSQL, with a Slack and two clusters around them. */
 export type RollingFixture = AsyncDisposable & {
   readonly slack: SlackStandIn;
-  /** What the replicas keep, read beside them. */
+  /** The test's own connection to the replicas' store. */
   readonly store: Store;
   readonly clusters: ReadonlyMap<string, SimulatedCluster>;
   /** Stops a replica with SIGTERM and starts a replacement; resolves when that has connected to Slack. */

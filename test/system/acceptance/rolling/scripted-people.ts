@@ -20,7 +20,7 @@ export type Pressed = {
 /** Scripted users who answer every prompt of a run, until they are stopped. */
 export type People = AsyncDisposable & {
   readonly pressed: readonly Pressed[];
-  /** Resolves at the moment of the next click, as it leaves the person's hand; gives up after half a minute. */
+  /** Resolves at the moment when the next click is sent. It gives up after half a minute. */
   readonly nextClick: () => Promise<void>;
   /** Resolves when all actions in progress have finished. */
   readonly callOff: () => Promise<void>;
@@ -29,7 +29,10 @@ export type People = AsyncDisposable & {
 /** A click without a response after this many milliseconds is lost. The benchmarks measure response times. */
 const RESPONSE_TIMEOUT_MS = 30_000;
 
-/** What each person presses. Some questions have two who press at the same time: one of them is told that it is done. */
+/**
+ * The buttons that each person presses. Some prompts get two clicks at once, and one person is then told that it is
+ * already done.
+ */
 const JOBS: Readonly<Record<Who, readonly string[]>> = {
   alice: [ACTIONS.manualDone, ACTIONS.approve],
   bob: [ACTIONS.manualDone, ACTIONS.confirmGate],
@@ -69,8 +72,9 @@ export async function startRun(fixture: RollingFixture, cluster: string): Promis
 }
 
 /**
- * Slack may hand something to a connection whose close frame is already on its way, and no app can acknowledge that.
- * Slack then tells the person, who tries once more. What was sent before the SIGTERM or after the end gets no second try.
+ * Slack may deliver to a connection whose close frame is already on its way, and no app can acknowledge that. Slack
+ * then tells the person, who tries once more. There is no second try for anything sent before the SIGTERM or after the
+ * replica's exit.
  */
 async function send<T extends { readonly outcome: string }>(
   fixture: RollingFixture,
@@ -81,7 +85,7 @@ async function send<T extends { readonly outcome: string }>(
   return first.outcome === "dispatch_failed" && mayMeetClose ? await act() : first;
 }
 
-/** Puts everybody to work. */
+/** Starts the scripted users. */
 export function callPeople(fixture: RollingFixture): People {
   const ending = new AbortController();
   const pressed: Pressed[] = [];
@@ -104,7 +108,7 @@ export function callPeople(fixture: RollingFixture): People {
         (error: unknown) => `no way to go on: ${String(error)}`,
       );
       pressed.push({ who, runId, what, seen });
-      // Whoever saw nothing presses again, as anybody would: the run goes on, and the click is lost all the same.
+      // A person who got no response presses again. The run then continues, but the first click still counts as lost.
       const gotResponse = seen === "done" || seen === "told";
       tries.set(question.id, gotResponse ? MAX_TRIES : (tries.get(question.id) ?? 0) + 1);
     }
@@ -191,7 +195,7 @@ async function press(
 
 type PendingClick = { readonly who: Who; readonly runId: string; readonly what: string; readonly told: number };
 
-/** Waits for what a person sees of a click: that the run took it, or a sentence. */
+/** Waits until the run has recorded a click, or the person has received a private message. */
 async function outcomeOf(
   fixture: RollingFixture,
   { who, runId, what, told: refusalCount }: PendingClick,
@@ -204,7 +208,7 @@ async function outcomeOf(
   return await waitFor("an answer", poll, { timeoutMs: RESPONSE_TIMEOUT_MS }).catch(() => "no answer");
 }
 
-/** Waits for the form that a click opens. A notice in its place, or a sentence, may say why there is none. */
+/** Waits for the form that a click opens. The person may get a notice or a private message instead, which says why. */
 async function formOf(fixture: RollingFixture, who: Who, refusalCount: number): Promise<StandInView | Pressed["seen"]> {
   const shown = (): StandInView | undefined => fixture.slack.views(MEMBERS[who]).at(-1);
   const poll = async (): Promise<StandInView | "told" | undefined> => {
@@ -220,7 +224,7 @@ async function formOf(fixture: RollingFixture, who: Who, refusalCount: number): 
   );
 }
 
-/** Counts the sentences that only this person saw, and that are about what they pressed. */
+/** Counts the private messages that this person got in response to clicks. */
 function refusalsFor({ slack }: RollingFixture, who: Who): number {
   return slack.ephemerals(MEMBERS[who]).filter(({ text }) => !STARTED.test(text)).length;
 }

@@ -81,7 +81,7 @@ function gateUntruths(run: AnyRun, record: GateRecord, byKey: ByKey): readonly s
   ];
 }
 
-/** Work for a person has buttons while the run is at it, and only then. */
+/** A manual task's message must have buttons while the run is at that task, and only then. */
 function workUntruths(run: AnyRun, byKey: ByKey): readonly string[] {
   const at = run.status === "open" && run.phase.name === "manual" ? run.phase.step : undefined;
   const prompts = [...byKey].filter(([key]) => key.startsWith(`${KEYS.run(run.id)}manual:`));

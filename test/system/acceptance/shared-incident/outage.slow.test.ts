@@ -208,7 +208,7 @@ describeOnBoth(
       await page.getByLabel("I have read the call").check();
       await button(page, /^Approve/u).click();
 
-      // The election may go to the same node, so the run's result is open.
+      // The same node may win the election, so the run's result is not asserted.
       await page.getByRole("link", { name: "Draft the post-mortem" }).waitFor();
       await readPage("second-run", page);
       expect(await leader.log()).toContain("stepping down from active operation");

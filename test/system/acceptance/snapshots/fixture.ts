@@ -24,7 +24,7 @@ import { ROLE } from "../../../support/postgresql.ts";
 import { temporaryDirectory } from "../../../support/temporary-directory.ts";
 import { serveProcess, type ServedProcess } from "../../../support/program/serve-process.ts";
 
-/** A period that does not end during a test. */
+/** An interval so long that it never ends during a test. */
 export const ONCE = "36500d";
 
 const { signal } = new AbortController();
@@ -67,7 +67,9 @@ export async function startFixture(options: TestClusterOptions) {
     gate,
     env,
     configure,
-    /** With a new store each time, so that nothing is remembered and no killed process has the lock. */
+    /**
+     * Starts sealwatch with a new store each time, so that nothing is remembered and no killed process holds the lock.
+     */
     serve: async (backups: readonly DestinationConfig[], more?: object) =>
       await serveProcess(await configure(backups, more), env, { whole: false }),
     directory: async (name = "disk"): Promise<DestinationConfig & { readonly directory: string }> => {
@@ -155,7 +157,7 @@ export function relay(
   request.pipe(sent);
 }
 
-/** Holds the next snapshots after so many bytes. Resolves when one has got there, with the way to let it go on. */
+/** Pauses the next snapshot downloads after `bytes`. Once one is paused, it resolves to a function that releases it. */
 export async function holdAfter({ gate }: SnapshotFixture, bytes: number): Promise<() => void> {
   const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   gate.beforePiece = async (passed) => {
@@ -177,7 +179,7 @@ export async function keysIn(storage: BackupStorage): Promise<readonly string[]>
     .toSorted();
 }
 
-/** Everything that a listing takes for a backup, oldest first. Throws if one of them is not whole. */
+/** Reads every object that a listing counts as a backup, oldest first. Throws if one is not intact. */
 export async function intactSnapshotsIn(storage: BackupStorage) {
   const keys = (await keysIn(storage)).filter((key) => key.endsWith(".snap") && !key.endsWith("-latest.snap"));
   const read = async (key: string) => ({
@@ -192,7 +194,7 @@ export async function pointedChecksum(storage: BackupStorage): Promise<string> {
   return (await readSnapshot(storage.read(storage.keyOf("prod-latest.snap"), { signal }), { signal })).sha256;
 }
 
-/** The sum of the samples whose line begins so and has these labels; undefined if there is none. */
+/** Sums the samples of a metric that have these labels. Returns undefined if there is no such sample. */
 export async function metric({ address }: ServedProcess, name: string, ...labels: readonly string[]) {
   const lines = (await (await fetch(`${address}/metrics`)).text()).split("\n");
   const found = lines.filter((line) => line.startsWith(`${name}{`) && labels.every((label) => line.includes(label)));

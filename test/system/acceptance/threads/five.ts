@@ -28,7 +28,10 @@ export type Emergency = {
   readonly fix: string;
   /** Where the run stays open on purpose. */
   readonly restsAt?: string;
-  /** What the texts reach on the simulation, with room for a card or a progress line that differs by the moment. */
+  /**
+   * The sizes that the texts reach on the simulation, with a margin for a card or a progress line that depends on
+   * timing.
+   */
   readonly limits: Figures;
 };
 
@@ -100,7 +103,9 @@ export const FIVE: readonly Emergency[] = [
   },
 ];
 
-/** A disabled key takes three requests, and so more words than the other ways to a sealed node. */
+/**
+ * A disabled key needs three requests to people, so its thread has more words than the other cases of a sealed node.
+ */
 export const WITH_AUTO_UNSEAL: readonly Emergency[] = [
   {
     runbook: "sealed-node",
@@ -133,7 +138,7 @@ export const WITH_AUTO_UNSEAL: readonly Emergency[] = [
   },
 ];
 
-/** Held to the limits of high-latency. */
+/** This runbook must keep to the same limits as high-latency. */
 export const OF_CLIENTS: Emergency = {
   runbook: "clients-failing",
   breakIt: ({ setPki }) => setPki?.("issuer too short"),

@@ -19,7 +19,7 @@ export type Press = {
   readonly typed?: string | undefined;
 };
 
-/** How people use Slack. `read` is called with each request and with the end. */
+/** How people use Slack. `read` is called with each message that asks for something, and with the final message. */
 export type Hands = {
   readonly press: (press: Press) => Promise<void>;
   readonly read?: (message: StandInMessage) => Promise<void>;

@@ -14,7 +14,7 @@ import type { Hands, Press, ShownButton } from "./hands.ts";
 
 export type TestEnvironment = { readonly fixture: SlackFixture; readonly machines: Machines; readonly hands: Hands };
 
-/** To start the run, and to open its thread. */
+/** One click starts the run, and another opens its thread. */
 const FIRST_CLICKS = 2;
 
 /**

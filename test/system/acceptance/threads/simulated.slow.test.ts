@@ -6,7 +6,10 @@ import { FIVE, OF_CLIENTS, WITH_AUTO_UNSEAL, type Figures, type Machines } from 
 import { browserHands, protocolHands } from "./hands.ts";
 import { measureThread } from "./measure.ts";
 
-/** A directory. With it, people click in Chromium at 375 px, and it gets each thread's screens, text and figures. */
+/**
+ * If set, people click in Chromium at a width of 375 px, and this directory gets each thread's screenshots, text and
+ * figures.
+ */
 const SCREENS = process.env["THREAD_SCREENS"];
 
 function machinesOf({ cluster }: ScenarioFixture): Machines {
