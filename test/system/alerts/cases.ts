@@ -1,9 +1,12 @@
-/* Makes promtool's cases of every kind from an alert's example. Times are counted in steps: one scrape and one evaluation. */
+/*
+ * Generates promtool test cases of every kind from an alert's example. Time is counted in steps of one scrape and one
+ * evaluation.
+ */
 import type { Rule } from "../../../src/alerting/rule-files.ts";
 import { parseDuration } from "../../../src/lib/duration.ts";
 import type { Example, Series, Value } from "./example.ts";
 
-/** So many steps with these series; with `gap`, Prometheus scrapes nothing and marks nothing as stale. */
+/** A number of steps with the given series. With `gap`, Prometheus scrapes nothing and marks nothing as stale. */
 type Phase = readonly [steps: number, series: Series | "gap"];
 
 /** An expression and its value at a step; `undefined` is no sample. */
@@ -24,7 +27,7 @@ type RuleFixture = Omit<Example, "ill"> & {
   readonly isOfCluster: boolean;
 };
 
-/** What Vault repeats for a day on a node that led when things were bad. */
+/** The outdated gauges that Vault keeps reporting for a day on a node that was the leader during an incident. */
 const FORMER_LEADER: Series = {
   'vault_core_unsealed{vault_cluster="prod",vault_node="vault-0"}': 0,
   'vault_core_active{vault_cluster="prod",vault_node="vault-0"}': 0,
@@ -34,7 +37,7 @@ const FORMER_LEADER: Series = {
   'vault_seal_unreachable_time{vault_cluster="prod",vault_node="vault-0"}': 1e6,
 };
 
-/** A healthy cluster of one node, which has no margin and never will. */
+/** A healthy cluster of one node, whose failure tolerance is always 0. */
 const ONE_NODE: Series = {
   'sealwatch_cluster_expected_nodes{vault_cluster="prod"}': 1,
   'sealwatch_cluster_reachable_nodes{vault_cluster="prod"}': 1,
@@ -76,7 +79,7 @@ function fixtureOf({ alert, expr, for: wait }: Rule, example: Example): RuleFixt
   const ranges = secondsOf(/\[(\w+)[\]:]/gu);
   const waitSeconds = (parseDuration(wait) ?? 0) / 1000;
   const pastSeconds = Math.max(0, ...ranges) + Math.max(0, ...secondsOf(/offset (\w+)/gu));
-  // Few steps, but four in every range, and none so long that a series would be stale between two.
+  // Uses as few steps as possible, but at least four in every range. No step is long enough for a series to go stale.
   const coarse = Math.max(waitSeconds / 4, Math.min(120, pastSeconds / 30), pastSeconds / 100);
   const wanted = Math.min(240, coarse, ...ranges.map((range) => range / 4));
   const stepSeconds = Math.max(15, Math.floor(wanted));
@@ -144,7 +147,8 @@ function absentSeries(fixture: RuleFixture): readonly Case[] {
       [settle, left],
     ];
     const name = `absent series: without ${what} it ${isFiring ? "fires" : "does not fire"}`;
-    // A rule that looks back for the series fires only as long as it remembers them.
+    // A rule that looks back for a series fires only while that series is in its range. So this checks that it fired at
+    // all.
     const ever = `count(count_over_time(${firing}[${settle * fixture.stepSeconds}s]))`;
     return isFiring ? { name, phases, expect: [[2 * settle - 1, ever, 1]] } : never(fixture, name, phases);
   };
@@ -189,7 +193,7 @@ function oneNode(fixture: RuleFixture): readonly Case[] {
   return [never(fixture, "one node: a healthy cluster of one is no incident", [[2 * fixture.settle, series]])];
 }
 
-/** A rule that looks at a range takes the spells together, and may fire; but not once for each. */
+/** A rule with a range sees the short bad periods together, and may fire. It must not fire once for each period. */
 function flapping(fixture: RuleFixture): readonly Case[] {
   const { well, ill, wait, past, settle, firing, stepSeconds } = fixture;
   const spell = Math.max(1, Math.floor(wait / 2));
@@ -202,7 +206,10 @@ function flapping(fixture: RuleFixture): readonly Case[] {
   return [{ name: "flapping: short spells fire at most once", phases, expect }];
 }
 
-/** promtool cannot restart. A restart is a gap in the samples; one that loses the data is a start without a past. */
+/**
+ * promtool cannot restart, so a restart is simulated as a gap in the samples. A restart that loses the data is a start
+ * without history.
+ */
 function restarted(fixture: RuleFixture): readonly Case[] {
   const { well, ill, settle, firing, stepSeconds, needsPast = false } = fixture;
   const gap: Phase = [Math.floor(120 / stepSeconds), "gap"];

@@ -53,7 +53,8 @@ async function expectAlerts(server: OpenBaoCluster, tokens: Record<string, strin
       rules: await writeRules(directory.path, tuning),
     }),
   );
-  // Pending alerts count too. A scrape that was cut short on a busy machine is reported, and over with the next.
+  // Pending alerts count too. On a busy machine, a scrape may be cut short and raise an alert, which the next scrape
+  // ends.
   const settle = async () => {
     const found = (await prometheus.alerts()).map(({ labels: { vault_cluster, alertname, collector }, state }) =>
       [vault_cluster, alertname, collector, state].filter(Boolean).join(" "),

@@ -66,7 +66,8 @@ async function alertmanagerConfig(directory: string, receivers: string): Promise
   const text = (await readFile(`${ALERTS}alertmanager.example.yaml`, "utf8"))
     .replaceAll(/\/etc\/alertmanager\/secrets\/\S+/gu, join(directory, "key"))
     .replace("http://sealwatch.example.org:9410", receivers)
-    // Alertmanager does not wait for the rest of a group if its first alert arrives later than this after it began.
+    // Alertmanager does not wait for the rest of a group if the first alert is already older than group_wait when it
+    // arrives.
     .replaceAll(/group_wait: \w+/gu, "group_wait: 6s");
   const global = { pagerduty_url: `${receivers}/pagerduty` };
   return { ...(parse(text) as object), global };
@@ -145,7 +146,7 @@ describeWith(
         resources.use(await startReplica(path, pair, "a", receivers.address)),
         resources.use(await startReplica(path, pair, "b", receivers.address)),
       ];
-      // Prometheus takes five seconds to find its Alertmanagers. An alert that began before would use up group_wait.
+      // Prometheus takes five seconds to find its Alertmanagers. An alert that began earlier would use up group_wait.
       for (const { address } of replicas)
         await waitForMetric(address, "prometheus_notifications_alertmanagers_discovered", pair.length);
       receivers.fire();
@@ -156,7 +157,8 @@ describeWith(
             `prometheus_notifications_sent_total.alertmanager="${address}/.*`,
             RULES.length,
           );
-      // Before it sends a group, an Alertmanager checks whether its peer has. There are four groups, and two cards.
+      // Before it sends a group, an Alertmanager checks whether its peer has sent it. Four groups and two cards make
+      // six checks.
       for (const { address } of pair) await waitForMetric(address, "alertmanager_nflog_queries_total", 6);
     });
 

@@ -12,15 +12,19 @@ import { saveSnapshot, write } from "../outages/operator.ts";
 import { startIncidentFixture } from "../outages/incident-fixture.ts";
 
 /*
- * Compressed: the rules' `for`, ranges and offsets, and the interval of the hourly backups. Not compressed: the clocks
- * of the servers and of sealwatch. So no key, token or certificate grows a day older, and rates are per real second.
+ * Time is compressed for the rules' `for`, ranges and offsets, and for the interval of the hourly backups. The clocks
+ * of the servers and of sealwatch run normally. So no key, token or certificate ages by a day, and rates are per real
+ * second.
  */
 const SPEED = 120;
 const HOUR_MS = 3_600_000 / SPEED;
 const DAY_MS = 24 * HOUR_MS;
 const SCRAPE_MS = 4000;
 
-/** A hiccup of the machine is not compressed either: one slow scrape must not stand for an eight-minute incident. */
+/**
+ * The minimum `for`. The machine's hiccups are not compressed, and one slow scrape must not count as an eight-minute
+ * incident.
+ */
 const SHORTEST_FOR_MS = 20_000;
 
 async function compressedRules(): Promise<Tuning> {

@@ -12,7 +12,7 @@ type Labels = Readonly<Record<string, string>>;
 /** An alert of a case: its name, then labels such as `vault_node=vault-1`. */
 type Written = string;
 
-/** What a cluster that is down brings with it. */
+/** Alerts that are only consequences of a cluster being down. */
 const FOLLOWING = [
   "VaultQuorumAtRisk vault_node=vault-1",
   "VaultStandbyCutOff vault_node=vault-2",
@@ -24,7 +24,10 @@ const FOLLOWING = [
   "SealwatchCollectorFailing collector=raft",
 ];
 
-/** What names a node to bring back, is a danger of its own, or can be read without an active node. */
+/**
+ * Alerts that must not be inhibited while a cluster is down. Each names a node to bring back, is a separate danger, or
+ * needs no active node.
+ */
 const STANDING = [
   "VaultNodeSealed vault_node=vault-3",
   "VaultNodeUnreachable vault_node=vault-4",
@@ -182,14 +185,15 @@ describeWith(["alertmanager"], "the inhibitions of alertmanager.example.yaml", (
     const { inhibit_rules: inhibitRules } = parse(await readFile(`${ALERTS}alertmanager.example.yaml`, "utf8")) as {
       inhibit_rules: readonly unknown[];
     };
-    // Nothing is sent within the hour: the states say enough.
+    // No notification is sent during the test, which only reads the alerts' states.
     const noNotifications = { webhookUrl: "http://127.0.0.1:1/", groupWait: "1h", resolveTimeout: "1h" };
     const options = { directory, ...noNotifications, groupBy: ["vault_cluster"], inhibitRules };
     alertmanager = resources.use(await startAlertmanager(options));
     const alerts = CASES.flatMap(({ name, sent, inhibited }) =>
       [...sent, ...inhibited].map((written) => ({ labels: labelsOf(written, name) })),
     );
-    // Alertmanager learns of causes in the order of their arrival: when the last pair works, it knows them all.
+    // Alertmanager processes inhibiting alerts in order of arrival. Once the last pair is inhibited, it has processed
+    // them all.
     const last = ["VaultClusterUnreachable", "VaultClusterSealed"].map((name) => ({ labels: labelsOf(name, "last") }));
     await postAlerts(alertmanager.address, [...alerts, ...last]);
     await waitFor("the last inhibition", async () =>

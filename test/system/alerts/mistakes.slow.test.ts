@@ -7,7 +7,9 @@ import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { ALERTS } from "./read-alerts.ts";
 import { runTool } from "./run-tool.ts";
 
-/** Mistakes that real rules were published with (and some that these could have): for each, a case must fail. */
+/**
+ * Mistakes found in published rules, and others that these rules could have. Each mistake must make a test case fail.
+ */
 const MISTAKES = [
   { name: "a slow minute as an incident", subject: "audit", from: "for: 2m", to: "for: 0m" },
   { name: "waiting too long", subject: "audit", from: "for: 2m", to: "for: 30m" },

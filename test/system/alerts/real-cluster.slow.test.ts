@@ -80,7 +80,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the alerts on a real cluster
   it("are all quiet while all is well", async () => {
     await untilMargin(1);
 
-    // A scrape that was cut short on a busy machine is reported, and over with the next.
+    // On a busy machine, a scrape may be cut short and raise an alert, which the next scrape ends.
     for (const { alert, expr } of rules.filter((rule) => PLAYED.has(rule.alert)))
       await waitFor(`no cause for ${alert}`, async () => {
         expect(await prometheus.query(expr)).toEqual([]);
@@ -136,7 +136,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the alerts on a real cluster
     expect(unreachable?.annotations["description"]).toContain("unreachable. Unsealed nodes: 2 of 3.");
     expect(atRisk?.labels).toMatchObject(named);
     expect(atRisk?.annotations["description"]).toContain("Healthy voters: 2 of 3; quorum: 2.");
-    // A collector that ran out of time on a busy machine is reported too, until the next scrape.
+    // On a busy machine, a collector may time out and raise an alert, which the next scrape ends.
     await waitFor("these two alerts alone", async () => {
       const names = (await prometheus.alerts()).map(({ labels }) => labels["alertname"] ?? "");
       expect(names.toSorted()).toEqual(["VaultNodeUnreachable", "VaultQuorumAtRisk"]);

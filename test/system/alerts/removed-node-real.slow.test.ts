@@ -13,7 +13,7 @@ const TEST_MS = 900_000;
 /** HashiCorp's Vault seals a node that was removed; OpenBao's goes on serving its old data. */
 const WHILE_RUNNING = { vault: "VaultNodeRemoved", openbao: "VaultNodeServesOldSecrets" } as const;
 
-/** Only the waiting is shortened, so no page ends here because its hour has passed. */
+/** Only the `for` of these alerts is shortened, so no page ends during the test by reaching its one-hour limit. */
 const SHORTENED = [
   "VaultNodeNotMember",
   "VaultNodeSealed",

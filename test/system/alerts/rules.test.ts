@@ -32,16 +32,19 @@ async function readRunbook(id: string): Promise<Runbook> {
 const names = (await readdir(RUNBOOKS)).filter((name) => /^[^.]+[.]yaml$/u.test(name));
 const shipped = await Promise.all(names.map(async (name) => await readRunbook(name.replace(".yaml", ""))));
 
-/** Where the label depends on whether the alert names a node: the runbook for a node. */
+/**
+ * Returns the `runbook` label. If the label depends on whether the alert names a node, it returns the variant for a
+ * node.
+ */
 function runbookOf({ runbook = "" }: Readonly<Record<string, string>>): string {
   return runbook.replace(/^\{\{ if \$labels.vault_node \}\}([a-z-]+).*/u, "$1");
 }
 
-/** Of the alerts about sealwatch itself, a runbook handles those about its token for a cluster. */
+/** The only alerts about sealwatch itself that have a runbook. They concern its token for a cluster. */
 const OF_ITS_TOKEN = new Set(["SealwatchCollectorFailing", "SealwatchTokenEndsSoon"]);
 const withoutRunbook = rules.filter(({ alert }) => alert.startsWith("Sealwatch") && !OF_ITS_TOKEN.has(alert));
 const withRunbook = rules.filter((rule) => !withoutRunbook.includes(rule));
-/** Written from the problems, whose runbooks are found by the label alone. */
+/** The alerts that are generated from problems. Their runbooks are found only by the `runbook` label. */
 const written = new Set((await readRules("problems")).map(({ alert }) => alert));
 
 describe("the alerts", () => {

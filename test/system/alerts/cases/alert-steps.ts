@@ -11,7 +11,7 @@ export const PATIENCE_MS = 300_000;
 /** An alert, and how long each of its changes may take. */
 export type WatchedAlert = { readonly alert: string; readonly patienceMs?: number };
 
-/** Waits until the end of the alert has arrived where its beginning did. */
+/** Waits until the receiver that got the alert has also got its resolution. */
 export type SeeEnd = () => Promise<unknown>;
 
 /**
@@ -105,7 +105,7 @@ export async function seeResolved(
 ): Promise<void> {
   await prometheus.waitForAlert(alert, "inactive", patienceMs);
   await seeEnd();
-  // Only now, because the incident may have been that sealwatch was down.
+  // The link is checked only now, because sealwatch itself may have been down during the incident.
   const response = await fetch(fired.annotations["runbook_url"] ?? "the alert has no runbook_url");
   await response.body?.cancel();
   expect(response.status).toBe(200);

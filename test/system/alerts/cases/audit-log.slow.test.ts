@@ -73,7 +73,8 @@ function eventCase({
           expect(lines.filter((line) => line.includes(path))).toContainEqual(expect.stringContaining(caller));
           return true;
         };
-        // Only the server knows what is unusual. It stores that every five seconds, and the test's alerts are quicker.
+        // Only sealwatch's server knows what is unusual. It stores that every five seconds, and the test's alerts fire
+        // sooner.
         await waitFor(`${caller} in "${command}"`, namesBoth, { timeoutMs: 15_000, everyMs: 1000 });
         expect(JSON.stringify(fired) + (await scrape())).not.toMatch(/deployer|visitor|payroll/u);
         // Denials count for five real minutes.

@@ -132,7 +132,8 @@ const TWO_DESTINATIONS: Setup = {
 
 for (const product of ["openbao", "vault"] as const)
   describeWith([product, "prometheus", "alertmanager"], `alerts of backups, on ${product}`, () => {
-    // An alert has one record for each product, so its causes are shared out. The incident tests cover Broken on OpenBao.
+    // The results keep one record per alert and product, so an alert's causes are split between the products. The
+    // incident tests cover Broken on OpenBao.
     runTestCases(product, product === "vault" ? [...TEST_CASES, ENCRYPTED, FLIPPED] : TEST_CASES, {
       cluster: { nodes: 1 },
     });

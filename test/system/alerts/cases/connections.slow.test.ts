@@ -95,7 +95,7 @@ const OF_TLS: readonly AlertTestCase[] = [
 
 const BEHIND_PROXY = "vault-2";
 
-/** The way from sealwatch to one node. */
+/** The network path from sealwatch to one node. */
 type Way = { target: string; isCut: boolean; aheadSeconds: number };
 
 const way: Way = { target: "", isCut: false, aheadSeconds: 0 };

@@ -47,7 +47,7 @@ const STUCK: AlertTestCase = {
       await waitForSeries(await watch(), `sealwatch_raft_peer_awaits_vote{vault_node="${permanent.name}"} == 0`);
     }
     await watch();
-    // Autopilot ignores that time until it has run for as long itself.
+    // Autopilot ignores `server_stabilization_time` until it has been running for that long itself.
     await waitForSeries(prometheus, "time() - sealwatch_cluster_leader_since_timestamp_seconds > 150");
     await write(cluster, AUTOPILOT, { server_stabilization_time: "150s" });
     await removePeer(cluster, joining.name);

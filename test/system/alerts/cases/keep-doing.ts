@@ -6,7 +6,7 @@ export function keepDoing(hold: AlertTestEnvironment["hold"], action: () => Prom
   const doing = (async () => {
     while (!ending.disposed) await action();
   })();
-  // If the test case fails first, its own error says more.
+  // Avoids an unhandled rejection. If the test case fails first, its own error is more useful.
   doing.catch(() => undefined);
   return async () => {
     ending.dispose();

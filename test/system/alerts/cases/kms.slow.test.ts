@@ -11,7 +11,10 @@ import { restart, write } from "../../outages/operator.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { MakeSetup, AlertTestCase } from "./test-case.ts";
 
-/** Neither product would try its KMS within 10 minutes; OpenBao can be told to, and Vault does at a takeover. */
+/**
+ * By default, neither product checks its KMS within 10 minutes. OpenBao is configured to check sooner, and Vault checks
+ * at a takeover.
+ */
 function runOutage(product: ServerProduct): void {
   let kms: OpenBaoCluster;
   const isVault = product === "vault";

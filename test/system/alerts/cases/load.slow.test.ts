@@ -13,7 +13,7 @@ import type { Heal, AlertTestCase, AlertTestEnvironment } from "./test-case.ts";
 const NOT_FILLED = "Nothing is filled: the threshold is below what the machine uses, and is raised again to heal";
 
 const TEST_CASES: readonly AlertTestCase[] = [
-  // First, because the leases of other test cases would be its past.
+  // This case comes first, because the leases of other test cases would distort its baseline.
   {
     alert: "VaultLeasesGrowing",
     how: "A client creates five tokens a second",
@@ -110,7 +110,7 @@ async function refuseRevocation({ cluster, hold }: AlertTestEnvironment): Promis
   type Credentials = { readonly lease_id: string; readonly data: { readonly username: string } };
   const { lease_id, data } = await admin<Credentials>(cluster, "GET", "database/creds/app");
   await database.execute("postgres", `CREATE TABLE kept (); ALTER TABLE kept OWNER TO "${data.username}"`);
-  // Each request is an attempt at once. By itself the server takes ten minutes for all six.
+  // Each request triggers a revocation attempt at once. The server's own six attempts would take ten minutes.
   const isGivenUp = async (): Promise<true | undefined> => {
     type Count = { readonly data: { readonly lease_count: number } };
     if ((await admin<Count>(cluster, "GET", "sys/leases/count?type=irrevocable")).data.lease_count > 0) return true;

@@ -6,7 +6,7 @@ import { PATIENCE_MS, seeCard, seeFiring, seePaged, seeQuiet, seeResolved } from
 import { spedUp } from "./sped-up.ts";
 import type { MakeSetup, AlertTestCase, Setup } from "./test-case.ts";
 
-/** For all of a test but firing and resolving, on a busy machine. */
+/** The time allowed on a busy machine for everything in a test except the alert's firing and resolving. */
 const REST_MS = 900_000;
 
 /** A test that `npm run test:all -- --alert NAME` selects. */

@@ -135,7 +135,7 @@ const OF_RUNS: readonly AlertTestCase[] = [
     thresholds: { drillIntervals: 0.0008 },
     watchesItself: true,
     provoke: async (environment) => {
-      // The restart spares the five minutes for which sealwatch remembers the times of drills.
+      // The restart avoids a wait of five minutes, for which sealwatch caches the times of drills.
       const practise = async (): Promise<void> => {
         const runId = await begin(environment, { command: "runbook practise prod --drill" });
         await waitForRun(environment, runId, "ended", ({ run }) => run.status === "finished");

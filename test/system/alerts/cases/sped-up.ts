@@ -11,8 +11,9 @@ const WAITS = new Map(
 );
 
 /**
- * The alerts that wait up to half an hour wait five minutes, all alike, so that none overtakes one that inhibits it. A
- * longer `for` is cut only by the alert's own test: a bare cluster earns some of those alerts.
+ * Every `for` between 5 and 30 minutes becomes 5 minutes. They are all equal, so that no alert fires before the alert
+ * that inhibits it. A longer `for` is shortened only by the alert's own test, because some of those alerts are true of
+ * a bare cluster.
  */
 const SHORTENED: Tuning["alerts"] = Object.fromEntries(
   [...WAITS].filter(([, minutes]) => minutes > 5 && minutes <= 30).map(([alert]) => [alert, { for: "5m" }]),

@@ -21,13 +21,16 @@ export type AlertTestCase = {
   readonly how: string;
   /** As for `sealwatch alerts --set`; they hold for this test case alone. */
   readonly thresholds?: Readonly<Record<string, number>>;
-  /** In place of a `for` of an hour or more, which is still too long when it is sped up. */
+  /** Replaces a `for` of an hour or more, which would still be too long when sped up. */
   readonly for?: string;
   /** What a person types into the card's form, where the alert's labels do not fill all inputs. Default: the node. */
   readonly inputs?: Readonly<Record<string, string>>;
   /** How long firing, and then resolving, may take. Default five minutes. */
   readonly patienceMs?: number;
-  /** Set if `provoke` calls `watch` itself: after its preparations, or never if sealwatch is to meet the incident at once. */
+  /**
+   * Set if `provoke` decides when to call `watch`: after its preparations, or never if sealwatch must see the incident
+   * at its first poll.
+   */
   readonly watchesItself?: boolean;
   readonly provoke: (environment: AlertTestEnvironment) => Promise<Heal>;
 };

@@ -26,7 +26,10 @@ const EXPORTER = await readFile(join(packageRoot, "docs", "policies", "exporter.
 
 type Caller = "root" | "child of root" | "admin" | "weak" | "stranger";
 
-/** In this order: who calls what, the server's response, and the one rule that counts the call, once. */
+/**
+ * The calls, in order. Each row has the caller, the call, the expected status, and the only rule that must count the
+ * call, exactly once.
+ */
 const CALLS: readonly (readonly [caller: Caller, call: string, status: number, counted: string, body?: object])[] = [
   ["root", "GET sys/mounts", 200, "VaultRootTokenUsed"],
   ["child of root", "GET sys/mounts", 200, "VaultRootTokenUsed"],
