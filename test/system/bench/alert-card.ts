@@ -12,7 +12,10 @@ import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { median, reportLimit } from "./report.ts";
 
 const ROUNDS = 30;
-/** Slack takes one post a second in a channel: a card that waited for its turn would measure that rate limit and not us. */
+/**
+ * Slack accepts one post a second per channel. With shorter rounds, the bench would measure that rate limit and not
+ * sealwatch.
+ */
 const ROUND_EVERY_MS = 2200;
 const ALLOWED_MS = 50;
 const GROUPS = 25;

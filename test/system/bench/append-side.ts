@@ -31,7 +31,7 @@ async function openOurs(): Promise<Side> {
   };
 }
 
-/** The least that anybody could do: a row that is on the disk when the call returns. */
+/** The baseline: a bare INSERT whose row is on the disk when the call returns. */
 async function openBare(): Promise<Side> {
   const location = readLocation();
   if ("sqlite" in location) return openBareSqlite(location.sqlite);

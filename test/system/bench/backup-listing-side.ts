@@ -36,7 +36,10 @@ async function openBucket(endpoint: string) {
 
 let cached: Awaited<ReturnType<typeof openBucket>> | undefined;
 
-/** Each gives the number of backups that it found. A round opens and closes what it uses, as ours does at each refresh. */
+/**
+ * Each side returns the number of backups that it found. A round opens and closes its client, as sealwatch does at each
+ * refresh.
+ */
 const sides: Readonly<Record<string, (location: string) => Promise<number>>> = {
   sdk: async (endpoint) => {
     const { S3Client, paginateListObjectsV2 } = await import("@aws-sdk/client-s3");

@@ -1,4 +1,7 @@
-/* The ways to watch a cluster that cost.ts compares. Each reaches the nodes through relays, which count its connections. */
+/*
+ * The ways of monitoring a cluster that cost.ts compares. Each reaches the nodes through relays that count its
+ * connections.
+ */
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Agent, fetch } from "undici";

@@ -11,7 +11,7 @@ const WARM_UP = 2;
 /** Vault's CPU is counted for this long from the start of a scrape. The rest of a slot would only add idle noise. */
 const VAULT_WINDOW_MS = 1000;
 
-/** `ownMs` covers a whole interval. */
+/** The measurements of one slot. `ownMs` is the side's own CPU time over a whole scrape interval. */
 export type Slot = Record<"scrapeMs" | "vaultMs" | "ownMs" | "connections", number>;
 export type Round = ReadonlyMap<Side | undefined, Slot>;
 
@@ -48,8 +48,9 @@ export async function takeTurns(
 }
 
 /**
- * The median, with two exceptions. sealwatch's CPU is the mean, because its garbage collections are its own. Vault's
- * is the lower quartile: a collection of Vault's costs more than a scrape, and falls into whichever slot comes next.
+ * Returns the median, with two exceptions. sealwatch's CPU is the mean, because its garbage collections are part of its
+ * cost. Vault's CPU is the lower quartile, because one of its collections costs more than a scrape and can fall into
+ * any slot.
  */
 export function figureOf(rounds: readonly Round[], side: Side | undefined, figure: keyof Slot): number {
   const values = rounds.map((round) => round.get(side)?.[figure] ?? Number.NaN);

@@ -10,7 +10,7 @@ import { changingPages } from "./native-pages.ts";
 
 const ACTIVE = 1;
 
-/** The three sides of a round get the same page; the next round finds other values on it. */
+/** The three sides of a round get the same page. The next round gets a page with other values. */
 const READS_OF_A_PAGE = 3;
 
 const pages = changingPages(Number(process.argv[2]));

@@ -1,6 +1,7 @@
 /*
- * What must not grow faster than its work. Each line is the time for a large input, with that for a small one as its floor: ten times the steps
- * may take ten times as long, and what a task does not need may cost it nothing. Run with `npm run bench -- growth`.
+ * Checks that time grows no faster than the work. Each row compares the time for a large input with the time for a
+ * small one. Ten times the steps may take ten times as long, and data that a task does not need must not slow it down.
+ * Run with `npm run bench -- growth`.
  */
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -21,7 +22,7 @@ type Prepare = (size: number) => Promise<() => unknown>;
 
 const ROOT = join(import.meta.dirname, "../../..");
 const ROUNDS = 3;
-/** What noise may add where nothing should grow. */
+/** The ratio that is tolerated as noise where the time should not grow at all. */
 const FLAT = 2;
 
 await using directory = await temporaryDirectory();

@@ -15,7 +15,7 @@ import type { Measured } from "./report.ts";
 
 const ROUNDS = 3;
 const SCRAPES = 500;
-/** Of one lease in a response, with its quotes and its comma. */
+/** The size of one lease in a response, including its quotes and its comma. */
 const LEASE_BYTES = 68;
 const LIMITS = { requestsPerSecond: 5, maxRequests: 1000, maxDepth: 4, maxLatency: 1000 };
 
@@ -59,7 +59,7 @@ async function keysOf(body: Body): Promise<readonly string[]> {
 async function unread(body: Body): Promise<number> {
   let bytes = 0;
   for await (const chunk of body as AsyncIterable<Buffer>) bytes += chunk.length;
-  // What is around the leases is as long as one.
+  // The JSON around the leases is about as long as one lease.
   return Math.floor(bytes / LEASE_BYTES) - 1;
 }
 
@@ -90,7 +90,7 @@ async function scrapes(walking: boolean): Promise<number[]> {
     const began = performance.now();
     await (await fetch(`${served.url}/metrics`)).arrayBuffer();
     times.push(performance.now() - began);
-    // As far apart as makes the walk go on between them.
+    // Pauses between scrapes, so that the walk can make progress.
     await new Promise((resolve) => void setTimeout(resolve, 10));
   }
   await leaseWalk.background?.stop();

@@ -5,7 +5,7 @@ const NAMES = ["openbao-old-leader", "openbao-active", "openbao-standby", "openb
 /** How many versions of a page there are. */
 const VERSIONS = 8;
 
-/** One in so many samples has another value in the next version: more than change between two scrapes of a real node. */
+/** One in this many samples changes between versions. That is more than changes between two scrapes of a real node. */
 const CHANGING = 3;
 
 /**

@@ -20,7 +20,7 @@ export type OpenRunsSetup = {
   }[];
 };
 
-/** What it found. */
+/** The measurements that the process reports. */
 export type OpenRunsResult = {
   readonly open: number;
   readonly moving: number;

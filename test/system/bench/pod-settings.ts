@@ -12,7 +12,10 @@ const image = Object.fromEntries(
 const { resources } = parse(await read("helm/sealwatch/values.yaml")) as {
   readonly resources: { readonly limits: { readonly memory: string } };
 };
-/** In a container Node takes half of the memory limit for its heap. The benchmarks run in none, so a flag says it. */
+/**
+ * In a container, Node uses half of the memory limit for its heap. The benchmarks run outside a container, so a flag
+ * sets that size.
+ */
 const heapMb = Number(resources.limits.memory.replace(/Mi$/u, "")) / 2;
 if (Number.isNaN(heapMb)) throw new Error(`cannot read the chart's memory limit ${resources.limits.memory}: use Mi`);
 

@@ -68,7 +68,7 @@ export async function serveWith(
   };
 }
 
-/** Of all threads, until now. */
+/** Returns the CPU time that all threads of the process have used so far. */
 export async function processorMs({ pid }: Running): Promise<number> {
   const threads = await readdir(`/proc/${pid}/task`);
   const texts = threads.map(

@@ -48,7 +48,7 @@ for (let round = 0; round < ROUNDS; round++) {
       ),
     );
   globalThis.gc?.();
-  // What the first round compiles and keeps is the program's own.
+  // Skips the first round, because the code that it compiles stays in memory and is no leak.
   if (round > 0) heapMb.push(process.memoryUsage().heapUsed / 1e6);
 }
 const refusals = [...best].map(([name, ms]) => ({ name, ms }));

@@ -1,16 +1,18 @@
-/** Measured is how one side of a comparison did: milliseconds of each round, and the most memory that its process had. */
+/** The results of one side of a comparison: the milliseconds of each round, and the peak memory of its process. */
 export type Measured = { readonly rounds: readonly number[]; readonly rssMb: number };
 
 /** A comparison of ours with the floor: the least that anybody could do for the same result. */
 export type Comparison = {
   readonly what: string;
-  /** How many times the floor's time ours may take; undefined when only the ratio is to be known. */
+  /** The highest allowed ratio of our time to the floor's. If undefined, the ratio is only reported. */
   readonly target?: number;
   readonly floor: Measured;
   readonly ours: Measured;
 };
 
-/** Row is a line of the table that `npm run bench` shows: both sides of a comparison from the same run, and what is demanded of it. */
+/**
+ * A row of the table that `npm run bench` shows. It has both sides of a comparison from the same run, and the target.
+ */
 export type Row = {
   readonly what: string;
   readonly unit: string;
@@ -19,7 +21,7 @@ export type Row = {
   readonly floor?: number;
   /** Where the true ratio lies, with a confidence of 90 %. */
   readonly interval?: readonly [low: number, high: number];
-  /** What is demanded; of the ratio, unless it is `ours` itself that must reach it. */
+  /** The target. It applies to the ratio, or with `of: "ours"` to our own figure. */
   readonly target?:
     { readonly atMost: number; readonly of?: "ours" } | { readonly atLeast: number; readonly of?: "ours" };
 };
@@ -87,7 +89,7 @@ export function median(numbers: readonly number[]): number {
   return percentile(numbers, 0.5);
 }
 
-/** The number below which such a part of them is. */
+/** Returns the value below which the fraction `part` of the numbers lies. */
 export function percentile(numbers: readonly number[], part: number): number {
   return numbers.toSorted((left, right) => left - right)[Math.floor(numbers.length * part)] ?? Number.NaN;
 }

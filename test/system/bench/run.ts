@@ -38,7 +38,7 @@ const rows: Row[] = [];
 let failed = false;
 for (const name of names) {
   process.stderr.write(`== ${name}\n`);
-  // What a bench says besides its lines of the table goes where it does not disturb the JSON.
+  // A bench's other output goes to stderr, so that it does not corrupt the JSON on stdout.
   const bench = spawn(process.execPath, [fileOf(name)], { stdio: ["ignore", process.stderr, process.stderr, "ipc"] });
   bench.on("message", (row: Row) => {
     rows.push(row);

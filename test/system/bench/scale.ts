@@ -15,7 +15,7 @@ import { POD_SETTINGS } from "./pod-settings.ts";
 import { measureSide, readPage, rssMbOf, serveWith, startServer, timed, TOKEN } from "./processes.ts";
 import { median, reportRow, type Measured } from "./report.ts";
 
-/** What the garbage collector's heap may add where nothing is kept. */
+/** The ratio that is tolerated for uncollected garbage where memory should not grow at all. */
 const FLAT = 2;
 
 type Scale = {
@@ -39,7 +39,7 @@ const SCALES: readonly Scale[] = [
   { what: "MB of an audit log", sizes: [100, 10_000], isStream: true, measure: searchLog },
 ];
 
-// The measured processes inherit them.
+// The measured processes inherit these variables.
 Object.assign(process.env, POD_SETTINGS);
 
 for (const { what, sizes, isStream, measure } of SCALES.filter((scale) => scale.what.includes(process.argv[2] ?? ""))) {
@@ -82,7 +82,7 @@ async function scrape(clusters: readonly string[][], more: object, wanted: RegEx
   await using program = await serveWith(clusters, more);
   const rounds: number[] = [];
   while (rounds.length < 15) rounds.push(await timed(async () => await readPage(`${program.address}/metrics`, wanted)));
-  // The first ones compile, and open connections.
+  // Drops the first rounds, which compile code and open connections.
   return { rounds: rounds.slice(5), rssMb: await rssMbOf(program) };
 }
 

@@ -118,7 +118,7 @@ server.listen(0, "127.0.0.1", () => {
     `http://127.0.0.1:${(server.address() as AddressInfo).port}${kind === "api" ? "/api/" : "/slack/events"}`,
   );
 });
-// Whoever measures is gone.
+// Exits if the measuring process is gone.
 process.once("disconnect", () => process.exit(1));
 process.on("message", (message) => {
   const { user, system } = process.cpuUsage();

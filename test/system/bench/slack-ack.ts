@@ -69,7 +69,7 @@ for (let index = 0; index < TURNS; index += 1) {
   for (const side of index % 2 === 0 ? [twin, bare, ours] : [ours, bare, twin])
     measured.set(side, await turn(side, measured.get(side) ?? nothing));
 }
-// Only now: what it has not done yet must not take the others' time.
+// The slow side starts only now, so that its backlog cannot take CPU time from the other sides.
 await using slow = await startSide("ours", api.url, SLOW_MS);
 await turn(slow, nothing, STORM_PER_SECOND);
 for (let index = 0; index < SLOW_TURNS; index += 1)

@@ -17,7 +17,7 @@ import { median, reportRow } from "./report.ts";
 
 const TURNS = 7;
 const POLL_MS = 2;
-/** What an exporter alone has no use for. */
+/** Packages that sealwatch must not load when it runs only as an exporter. */
 const UNWANTED = /^@(?:slack|kubernetes|aws-sdk|smithy|azure|google-cloud)\//u;
 
 type Started = { readonly args: readonly string[]; readonly cache: string };

@@ -31,7 +31,10 @@ const kinds = [
   ["sys/token/id/h", 650],
 ] as const;
 
-/** Repeated: it is far longer than the 32 KiB in which gzip finds repetitions. */
+/**
+ * The snapshot repeats this block. That does not help compression, because the block is far longer than gzip's 32 KiB
+ * window.
+ */
 const stretch = Buffer.concat(
   kinds.flatMap(([prefix, bytes]) =>
     Array.from({ length: 1000 }, () => record(prefix + noise(32).toString("hex"), noise(bytes))),
