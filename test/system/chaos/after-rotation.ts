@@ -1,4 +1,7 @@
-/* What a rotation of the keyring does to the servers if a fault cuts it off. The alerts that follow are true. */
+/*
+ * Repairs the servers after a fault has interrupted a keyring rotation. The alerts that such a fault causes are
+ * correct.
+ */
 import { nodesWithoutKey } from "../outages/cut-rotation.ts";
 import { restart } from "../outages/operator.ts";
 import type { ChaosFixture } from "./fixture.ts";

@@ -56,7 +56,9 @@ export async function writeRunbooks(directory: string): Promise<void> {
     await writeFile(join(folder, `${runbook.id}.yaml`), JSON.stringify({ ...TEXTS, inputs: INPUTS, ...runbook }));
 }
 
-/** What differs between the replicas: each has its own network to the database and to the nodes. */
+/**
+ * The settings that differ between the replicas. Each replica has its own network path to the database and the nodes.
+ */
 export type Wiring = {
   readonly port: number;
   readonly product: string;

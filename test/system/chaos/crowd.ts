@@ -30,7 +30,7 @@ const URGES: Readonly<Record<string, number>> = {
 const MOST_OPEN_RUNS = 2;
 
 export type Crowd = {
-  /** Sends everybody home, and resolves when the last form is closed. */
+  /** Stops all users, and resolves when the last form is closed. */
   readonly dismiss: () => Promise<void>;
 };
 
@@ -39,7 +39,7 @@ export function startCrowd(fixture: ChaosFixture, dice: Dice, onClick: () => voi
   const ending = new AbortController();
   const repeat = async (act: () => Promise<void>, pauseMs: number): Promise<void> => {
     while (!ending.signal.aborted) {
-      // While Slack or the store is down, an act fails; so it would for a person.
+      // An action may fail while Slack or the store is down, as it would for a real person.
       await act().catch(() => undefined);
       await delay(dice.between(pauseMs / 2, pauseMs * 1.5));
     }

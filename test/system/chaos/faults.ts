@@ -4,7 +4,7 @@ import type { Dice } from "../../support/dice.ts";
 import type { Replica } from "./replica.ts";
 import type { ChaosFixture } from "./fixture.ts";
 
-/** One round's surroundings. `flooded` collects the names of the alerts of all floods. */
+/** The context of one round. `flooded` collects the alert names of all floods. */
 export type Round = { readonly fixture: ChaosFixture; readonly dice: Dice; readonly flooded: string[] };
 
 /** Breaks something, waits, and fixes it. */

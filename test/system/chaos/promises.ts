@@ -52,9 +52,9 @@ async function scrape({ address }: Replica): Promise<string | undefined> {
   }
 }
 
-/** What must hold at any moment, whatever is broken. */
+/** Checks the promises that must hold at any moment, whatever is broken. */
 export async function checkRecords(fixture: ChaosFixture) {
-  // The audit logs first: an attempt is stored before its call, so the journals then have it.
+  // Reads the audit logs first. An attempt is stored before its call, so the journals then contain every logged call.
   const { changes, denied } = await readAuditLogs(fixture);
   const journals = await waitFor("the journals", async () => await readJournals(fixture));
   const findings = [
@@ -134,7 +134,10 @@ function crashes({ replicas }: ChaosFixture): readonly string[] {
   return lines.map((line) => `a replica met an error of its own: ${line.slice(0, 400)}`);
 }
 
-/** What must come true once nothing is broken and the people rest. Gives what is still wrong after four minutes. */
+/**
+ * Checks the promises that must hold once all faults and clicks have stopped. Returns what is still wrong after four
+ * minutes.
+ */
 export async function checkIdle(fixture: ChaosFixture, flooded: readonly string[]): Promise<readonly string[]> {
   let findings: readonly string[] = ["the store cannot be read"];
   const isSettled = async (): Promise<true | undefined> => {
@@ -163,7 +166,7 @@ async function untrueRuns({ store, slack }: ChaosFixture): Promise<readonly stri
 function lostAlerts({ slack }: ChaosFixture, flooded: readonly string[]): readonly string[] {
   const cards = slack.messages().filter(({ threadTs }) => threadTs === undefined);
   return flooded.flatMap((name) => {
-    // By its title, because the card of a run names the firing alerts too.
+    // Matches the card's title, because a run's card also names the firing alerts.
     const { length } = cards.filter((card) => JSON.stringify(card.blocks).includes(`"text":"${name}"`));
     return length === 1 ? [] : [`P6: the alert ${name} has ${length} cards`];
   });

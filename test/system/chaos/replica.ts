@@ -5,7 +5,10 @@ import { serveProcess, type ServedProcess } from "../../support/program/serve-pr
 import { CHANGES, configurationText, type Wiring } from "./configuration.ts";
 import { startRelay, type Relay, type Tap } from "./relay.ts";
 
-/** What users run. From the sources, Node first strips the types of each module, and serves no scrape meanwhile. */
+/**
+ * The built program, as users run it. With the sources, Node would first strip each module's types, and serve no scrape
+ * meanwhile.
+ */
 const BUILT = "dist/sealwatch.cjs";
 
 /** `sealwatch serve` as a process, with its own network to the database and to the nodes. */
@@ -20,7 +23,9 @@ export type Replica = AsyncDisposable & {
   readonly shiftClock: (milliseconds: number) => Promise<void>;
   /** Runs `act` when the replica next sends a change to a node; the request goes on if it resolves to true. */
   readonly atNextChange: (act: (() => Promise<boolean>) | undefined) => void;
-  /** Since when it has been left alone, by `performance.now()`; undefined while it is dead or frozen. */
+  /**
+   * The `performance.now()` since which the replica has run without interruption. Undefined while it is dead or frozen.
+   */
   readonly runningSince: () => number | undefined;
   /** What all of its processes wrote. */
   readonly output: () => string;

@@ -25,7 +25,7 @@ const Options = z.object({
     .default(Date.now() % 1_000_000),
   product: z.enum(["vault", "openbao"]).default("vault"),
 });
-/** After so many rounds of faults, everything must come to rest. */
+/** After this many rounds of faults, the system must return to an idle state. */
 const ROUNDS = 6;
 
 const text = { type: "string" } as const;
