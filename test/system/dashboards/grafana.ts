@@ -10,7 +10,7 @@ export const BOARDS: readonly DashboardJson[] = DASHBOARDS.map(dashboardJson);
 /** Panels that several dashboards show are listed once. */
 export const PANELS = [...new Map(BOARDS.flatMap(({ panels }) => panels).map((each) => [each.title, each])).values()];
 
-/** What the person at the dashboard has chosen. Times are in seconds; `step` is also the interval of scrapes. */
+/** A viewer's selections on the dashboard. Times are in seconds, and `step` is also the scrape interval. */
 export type View = {
   readonly prometheus: string;
   readonly cluster: string;

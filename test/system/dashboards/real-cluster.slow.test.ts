@@ -8,7 +8,7 @@ import { describeWith } from "../../support/real.ts";
 import { BOARDS, choices, display, PANELS, runPanel, runQuery, type Series, type View } from "./grafana.ts";
 import { watchCluster, type WatchedCluster } from "./watched-cluster.ts";
 
-/** The panels for which this cluster has nothing, with what they say instead. */
+/** The panels that have no data for this cluster, each with the text that it shows instead. */
 const EMPTY: Readonly<Record<string, string>> = {
   KMS: "Shamir, or not checked",
   "KMS key": "needs kmsKeys",
@@ -130,7 +130,7 @@ function suite(product: ServerProduct): void {
     await fixture.stopScraping();
 
     await soon(async (view) => {
-      // The one panel that counts over the whole time range.
+      // Leaves out the one panel that counts over the whole time range, because it still has data.
       const stats = PANELS.filter(({ type, title }) => type === "stat" && !title?.endsWith("in the time range"));
       for (const { title = "" } of stats) expect([title, ...(await shown(title, view))]).toEqual([title]);
       for (const { title = "" } of PANELS.filter(({ type }) => type === "state-timeline"))

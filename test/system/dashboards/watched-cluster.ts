@@ -109,7 +109,7 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
       to: Date.now() / 1000,
       step: scrapeSeconds,
     }),
-    /** Logs in so many times, and reads as often as it logs in, which the rate limit soon refuses. */
+    /** Logs in and reads a secret, `times` times each. The rate limit soon refuses the reads. */
     work: async (times: number): Promise<void> => {
       const active = await cluster.activeNode();
       for (let each = 0; each < times; each++) {
