@@ -27,7 +27,7 @@ export type Deployment = AsyncDisposable & {
   readonly balance: (balancing: Balancing) => Promise<AsyncDisposable & { address: string; stop: () => unknown }>;
 };
 
-/** True of any test cluster that is old enough. */
+/** Problems to ignore, because any test cluster with an old enough version has them. */
 const UPKEEP = new Set(["unfixed-version"]);
 
 export const eventually = async (what: string, holds: () => Promise<unknown>): Promise<unknown> =>

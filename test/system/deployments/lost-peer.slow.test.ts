@@ -27,7 +27,7 @@ describeOnBoth(["vault", "openbao", "openssl", "haproxy"], "lost-peer with one a
       const heard = await fixture.cluster.call(await fixture.cluster.activeNode(), "GET", "sys/ha-status");
       expect(JSON.stringify(heard.body)).not.toContain(lost.address);
     });
-    // The terminal's user has no role, which is checked after the inputs.
+    // The terminal's user has no role. sealwatch checks the role only after it has validated the inputs.
     const local = await call(
       ["run", "lost-peer", "node=vault-2", "--json", "--config", fixture.configFile],
       fixture.env,
