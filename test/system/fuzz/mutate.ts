@@ -3,7 +3,10 @@ import type { Dice } from "../../support/dice.ts";
 /** A token among the inputs. No reader may repeat it. */
 export const CANARY = "hvs.CAESIFUZZcanaryFUZZcanaryFUZZcanary0000";
 
-/** What has broken parsers before: limits of numbers, invisible and half characters, and names that objects have. */
+/**
+ * Values that are known to break parsers: extreme numbers, invisible characters, lone surrogates, and built-in property
+ * names.
+ */
 const AWKWARD = [
   ["", " ", "\t", "\n", "\r\n", "\0", "\\", '"', "'", "`", "\uD800", "\uFEFF", "\u202E", "\u2028", "漢", "👩‍🚒"],
   ["-1", "0", "1e999", "9007199254740993", "NaN", "0x10", "1.5", "null", "true", "0001-01-01T00:00:00Z"],

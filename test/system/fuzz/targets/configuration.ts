@@ -15,7 +15,7 @@ const DICTIONARY = ["https://", "http://[::1]:1", ":99999", "@", "5m", "0s", "{ 
 const SECRET = "a-secret-that-is-long-enough-for-a-session-key";
 const yes = async (): Promise<boolean> => true;
 
-/** Every other file that the text names seems to be there. */
+/** Loads a configuration text, pretending that every other file that it names exists. */
 async function read(text: string): Promise<boolean> {
   const readText = async (file: string): Promise<string> => (file === FILE ? text : SECRET);
   const readers = { readText, readPem: () => "", isDirectory: yes, isProgram: yes, exists: yes, isWritable: yes };
@@ -27,7 +27,7 @@ async function read(text: string): Promise<boolean> {
 
 for (const text of VALID) assert.ok(await read(text), `configurations.yaml has one that is refused:\n${text}`);
 
-/** A file is taken, or refused with findings that help. */
+/** A configuration must be accepted, or refused with helpful findings. */
 export const configuration = fuzzerOf({
   make: createYamlMutator({ valid: VALID, all: TEXTS, words: DICTIONARY }),
   read,

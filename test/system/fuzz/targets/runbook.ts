@@ -9,7 +9,10 @@ import { assertHelpful } from "../findings.ts";
 import { fuzzerOf } from "../fuzz.ts";
 import { createYamlMutator } from "../mutate-yaml.ts";
 
-/** The long ones would take most of the time, and have no construct that the short ones lack. */
+/**
+ * Uses only the short fixtures. The long ones would take most of the time, and have no construct that the short ones
+ * lack.
+ */
 const TEXTS = fixtures.map(readFixture).filter(({ length }) => length < 1600);
 const VALID = TEXTS.filter((text) => findingsIn(text).length === 0);
 const DICTIONARY = ["${", "${inputs.node}", "steps.", "result", "when: ", "forEach: ", "include: ", "do: ", "5m"];

@@ -17,7 +17,9 @@ type Kind = keyof typeof SCHEMAS;
 
 /** A choice in the start form only re-renders that form. */
 const BUTTONS = Object.values(ACTIONS).filter((action) => action !== ACTIONS.formCluster);
-/** A form carries the ids of its person and location, and has no room for one that is far longer than any of Slack's. */
+/**
+ * A form stores the IDs of its user and location, and has no room for an ID that is far longer than any real Slack ID.
+ */
 const LONG_ID = /"(?:id|user_id|ts|thread_ts)":"[^"]{1000}/u;
 const GATE = gate().id;
 const COMMANDS = [

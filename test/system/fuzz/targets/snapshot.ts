@@ -17,7 +17,10 @@ const read = async (file: Buffer) => await readSnapshot(inPieces(file, 65_536), 
 const pack = (archive: Buffer): Buffer => gzipSync(archive, { level: 0 });
 const { index, stateBytes } = await read(PACKED);
 
-/** Damage lies in the gzip, in the tar, or in the records behind right checksums. It is found, or it changes no content. */
+/**
+ * Corrupts the gzip stream, the tar archive, or the records behind valid checksums. The damage must be detected, or
+ * leave the content unchanged.
+ */
 export const snapshot = fuzzerOf({
   make: (dice) =>
     dice.pick([
