@@ -1,9 +1,12 @@
 import ProcessEnvironment from "../../support/jest/environment.js";
 
-/** These take seconds, for each mutant that they reach. */
+/** These tests take seconds for each mutant that they reach. */
 const SLOW = /^(?:expressions of any kind|a thousand steps)/u;
 
-/** Stryker expects Jest to load the sources anew for each mutant, and so to read its id. Here they load once, so the id is set for them. */
+/**
+ * Stryker expects Jest to reload the sources for each mutant, which makes them read the mutant's ID. Here the sources
+ * load only once, so this environment sets the ID.
+ */
 // oxlint-disable-next-line no-default-export -- Jest takes the default export
 export default class MutantEnvironment extends ProcessEnvironment {
   #isKilled = false;
