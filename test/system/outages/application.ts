@@ -6,12 +6,15 @@ export type Application = Disposable;
 
 const INTERVAL_MS = 500;
 
-/** Its pool of connections. When 128 writes wait, a leader does not respond at all, which is an incident of its own. */
+/**
+ * The size of the application's connection pool. With 128 waiting writes, a leader stops responding, which would be a
+ * different incident.
+ */
 const CONCURRENCY = 40;
 
 /**
- * Starts an application that writes new secrets through each node in turn: a cluster in which nothing is written hides
- * most incidents. While one write waits, others of the same path wait before Vault counts them.
+ * Starts an application that writes new secrets through each node in turn, because most incidents stay hidden without
+ * writes. Each write has a new path, because writes to one path would queue up before Vault counts them.
  */
 export async function startApplication(cluster: OpenBaoCluster): Promise<Application> {
   const token = await cluster.createToken(`path "cubbyhole/*" { capabilities = ["create", "read", "update"] }`);

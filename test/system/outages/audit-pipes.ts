@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 
-/** Lets a waiting node go on. Its readers must run as long as the cluster does. */
+/** Unblocks a waiting node. It returns the pipes' readers, which must run as long as the cluster does. */
 type Unblock = () => Promise<Disposable>;
 
 /** Replaces an audit log of each node with a pipe that no process reads. A node hangs when it opens that log. */

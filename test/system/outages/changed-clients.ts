@@ -58,7 +58,8 @@ export async function startChangedClients(cluster: OpenBaoCluster) {
   const faults = {
     signingKeyRotated: issuer.rotate,
     roleLockedOut: async () => {
-      // The leader comes last: once it has stored the lockout, OpenBao's standbys count no more.
+      // The leader comes last, because OpenBao's standbys stop counting failures once the leader has stored the
+      // lockout.
       for (const node of [...(await standbysOf(cluster)), await cluster.activeNode()])
         // A client's own login between the tries resets the node's count.
         do for (let tries = 0; tries < 6; tries++) await roleLogin("deploy", "stale")(node);

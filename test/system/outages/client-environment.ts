@@ -145,7 +145,7 @@ export async function createEnvironment(cluster: OpenBaoCluster, resources: Asyn
   await connectDatabase("main");
   await admin.write("pki/root/generate/internal", { common_name: "example.org", key_type: "ec", ttl: "700h" });
 
-  /** An AppRole with a policy and a secret of its name, and instances that are logged in. */
+  /** Creates an AppRole, with a policy and a secret of the same name, and `count` clients that are logged in. */
   const createApplication = async (name: string, role: object = {}, count = 3) => {
     const secret = `secret/data/${name}/db`;
     const policy = allow(`secret/data/${name}/*`, `database/+/${name}`, `pki/issue/${name}`, `transit/+/${name}`);
@@ -171,7 +171,7 @@ export async function createEnvironment(cluster: OpenBaoCluster, resources: Asyn
   const unlock = async (mount: string, alias = "") => {
     const { data } = await admin.read(`sys/auth/${mount}`);
     await admin.write(`sys/locked-users/${data["accessor"]}/unlock/${alias}`);
-    // No unlock reaches OpenBao's standbys.
+    // An unlock does not reach OpenBao's standbys, so the lockout is disabled instead.
     if (cluster.product === "openbao")
       await admin.write(`sys/auth/${mount}/tune`, { user_lockout_config: { lockout_disable: true } });
   };

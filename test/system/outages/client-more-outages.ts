@@ -12,7 +12,9 @@ import { allow, DATABASE_ROLE, PASSWORD } from "./client-environment.ts";
 import type { Outage } from "./client-replay.ts";
 
 const DENIED = /permission denied|invalid token/u;
-/** A hashed error with a time or an address in it is in no list, so what is in clear must do. */
+/**
+ * A hashed error that contains a time or an address cannot be looked up, so only its unhashed parts can be expected.
+ */
 const UNRECOVERABLE = /invalid request|\b400\b|hashed/u;
 
 const createKeys = () => generateKeyPairSync("ec", { namedCurve: "P-256" });
@@ -57,7 +59,8 @@ const issuerNearExpiry: Outage = async ({ admin, createApplication }, name, seco
 const staticRoleOfOwnUser: Outage = async ({ admin, operator, database, createApplication, connectDatabase }, name) => {
   const { instances } = await createApplication(name);
   await connectDatabase("warehouse");
-  // A pooled connection outlives the password. The diagnosis does not name a write after which the client succeeded.
+  // Disables pooling, because a pooled connection keeps working after the password has changed. The diagnosis does not
+  // blame a write after which the client still succeeded.
   await admin.write("database/config/warehouse", { max_idle_connections: -1 });
   await admin.write(`database/roles/${name}`, { ...DATABASE_ROLE, db_name: "warehouse" });
   const path = "database/static-roles/owner";
@@ -137,7 +140,10 @@ const signingKeyRotated: Outage = async ({ admin, createClient }, name) => {
   };
 };
 
-/** https://github.com/hashicorp/terraform-provider-vault/issues/315: that revokes all of its tokens. */
+/**
+ * https://github.com/hashicorp/terraform-provider-vault/issues/315: recreating an auth method revokes all of its
+ * tokens.
+ */
 const authMethodRecreated: Outage = async ({ admin, operator, createApplication }, name) => {
   const { instances, secret } = await createApplication(name);
   const path = "sys/auth/machines";
@@ -213,7 +219,7 @@ const reviewerTokenRevoked: Outage = async ({ admin, resources, createClient }, 
   };
 };
 
-/** By the name of the caller. */
+/** The outages, keyed by the name of the affected caller. */
 export const FIRST_ROUND = {
   billing: removedFromGroup,
   ingress: issuerNearExpiry,

@@ -6,7 +6,7 @@ import { leaseEndsWithToken, newestVersionDeleted, secretIdExpires, staleBindPas
 import { isAbout, mistakesIn, quotesOf, replayOutages } from "./client-replay.ts";
 import { readCard, readPage } from "./client-screens.ts";
 
-/** Each hits a caller that retries every second, and one that does every 30 s. */
+/** Each outage hits one caller that retries every second, and one that retries every 30 s. */
 const PLANS = [
   { outage: secretIdExpires, fast: "batch", slow: "nightly" },
   { outage: leaseEndsWithToken, fast: "ledger", slow: "invoices" },

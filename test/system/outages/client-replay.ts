@@ -20,14 +20,14 @@ import { watchStatus } from "./client-screens.ts";
 type Scenario = {
   readonly expected: {
     readonly error: RegExp;
-    /** What the quotes must say about the cause. */
+    /** A pattern for the cause, which the quoted evidence must match. */
     readonly change?: RegExp;
     /** The path of the write that caused it. Without one, no write may be blamed. */
     readonly write?: string;
   };
   readonly instances: readonly Client[];
   readonly request: (client: Client) => Promise<unknown>;
-  /** An expiry needs none. */
+  /** Causes the outage. Absent if an expiry causes it without any action. */
   readonly inject?: () => Promise<unknown>;
   readonly repair: () => Promise<unknown>;
 };
@@ -67,7 +67,7 @@ export function mistakesIn(text: string, { name, expected, failure }: Replay): r
   return Object.entries(checks).flatMap(([check, isRight]) => (isRight ? [] : [`${name}: ${check} in "${text}"`]));
 }
 
-/** Without the hints, which are general advice. */
+/** Returns the quoted evidence of a failure, without the hints, which are only general advice. */
 export const quotesOf = ({ failure }: Replay): string =>
   failure?.quotes.map(({ caption, text }) => `${caption}: ${text}`).join("\n") ?? "";
 

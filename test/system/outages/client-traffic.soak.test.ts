@@ -36,7 +36,7 @@ const ignore = () => undefined;
 /** A node of HashiCorp Vault creates its file when it first leads. */
 const nodesWithLog = ({ nodes }: IncidentFixture["cluster"]) => nodes.filter((node) => existsSync(auditLogOf(node)));
 
-/** The setup used the root token, which is worth an alert. */
+/** Clears the audit logs and the store, because the setup's use of the root token would rightly raise an alert. */
 async function forgetSetup({ cluster, directory, stopApp }: IncidentFixture): Promise<void> {
   const startAgain = await stopApp();
   for (const node of nodesWithLog(cluster)) await truncate(auditLogOf(node));
@@ -58,7 +58,7 @@ async function startBursts({ admin, createApplication, createClient, resources }
     }
   };
   const web = () => dice.pick(instances);
-  // Each second, a request comes in a burst of up to `most` with this chance.
+  // Each second, each kind of request has this `chance` of a burst of up to `most` requests.
   const bursts = [
     { chance: 0.4, most: 20, send: () => web().read(secret) },
     {

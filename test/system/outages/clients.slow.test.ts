@@ -1,4 +1,7 @@
-/* Outages in which every node is healthy. They share a cluster and its traffic, so each also follows another's fix. */
+/*
+ * Outages in which every node is healthy. They share a cluster and its traffic, so each also starts from the previous
+ * outage's fix.
+ */
 import { expect } from "@jest/globals";
 import { runTestCases } from "../alerts/cases/run-test-cases.ts";
 import type { AlertTestCase, AlertTestEnvironment } from "../alerts/cases/test-case.ts";
@@ -46,7 +49,7 @@ const TEST_CASES: readonly AlertTestCase[] = [
   {
     alert: "VaultMountFailing",
     how: "A stand-in for Kubernetes refuses Vault's reviewer token, the database its password, a secret ID is gone, and an issuer is too near its end",
-    // One card has all four, and asks with which to begin.
+    // One card lists all four mounts, and asks which to begin with.
     inputs: { mount: "database/" },
     provoke: async (environment) => {
       const { faults } = await clientsOf(environment);

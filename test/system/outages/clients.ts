@@ -114,7 +114,7 @@ async function mountAppRole(cluster: OpenBaoCluster) {
     return async () => {
       await register();
       await write(cluster, `sys/locked-users/${(body as { data: { accessor: string } }).data.accessor}/unlock/job`);
-      // No unlock reaches OpenBao's standbys.
+      // An unlock does not reach OpenBao's standbys.
       if (cluster.product === "openbao")
         await write(cluster, "sys/auth/approle/tune", { user_lockout_config: { lockout_disable: true } });
     };
@@ -135,7 +135,7 @@ async function mountKubernetes(cluster: OpenBaoCluster) {
   await write(cluster, "sys/auth/kubernetes", { type: "kubernetes" });
   await write(cluster, "auth/kubernetes/config", {
     kubernetes_host: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    // It must be given, and is not used over plain HTTP.
+    // Vault requires a CA certificate here, although plain HTTP does not use it.
     kubernetes_ca_cert: rootCertificates[0],
     disable_local_ca_jwt: true,
   });
@@ -189,7 +189,7 @@ async function mountDatabase(cluster: OpenBaoCluster, resources: AsyncDisposable
   return { mount, faults: { databasePasswordChanged, databaseHangs: firewall.drop } };
 }
 
-/** While it drops, bytes wait in it, as they do for TCP's retransmission. */
+/** Simulates a firewall that drops packets. It holds the bytes back until it reopens, as TCP's retransmission would. */
 async function startFirewall(target: number) {
   const sockets = new Set<Socket>();
   let drops = false;

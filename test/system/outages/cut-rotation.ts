@@ -10,12 +10,15 @@ import { isStopped } from "../../support/is-running.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { restart, write } from "./operator.ts";
 
-/** Twice this must stay below the half second after which a leader without a majority steps down. */
+/** Twice this time must stay below half a second, after which a leader without a majority steps down. */
 const HOLD_MS = 100;
 /** Status codes of `sys/health`. */
 const [ACTIVE, SEALED] = [200, 503];
 
-/** Cuts off a rotation of the keyring and changes the leader, until the new one has a key that the old one had not. */
+/**
+ * Interrupts a keyring rotation and changes the leader. Repeats that until the new leader has a key that the old leader
+ * lacked.
+ */
 export async function leaveStandbysWithoutKey(cluster: OpenBaoCluster): Promise<void> {
   const tryOnce = async (): Promise<true | undefined> => {
     await waitUntilSettled(cluster);
@@ -25,7 +28,7 @@ export async function leaveStandbysWithoutKey(cluster: OpenBaoCluster): Promise<
     const isKept = (await waitForTerm(cluster, leader)) === term;
     const next = await stepDown(cluster, leader);
     if (isKept && next !== undefined && (await waitForTerm(cluster, next)) > term) return true;
-    // The hang-up came at another moment. Whatever that did, a node that starts loads the whole keyring.
+    // The hang-up missed the right moment. Restarting makes each node load the whole keyring for the next try.
     for (const node of cluster.nodes) await restart(node);
     return undefined;
   };

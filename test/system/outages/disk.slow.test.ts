@@ -26,7 +26,7 @@ async function hangLeader(
   return { node: leader.name, heal };
 }
 
-/** A write that waits holds one of the cache's 256 locks. Which reads wait with it would be a matter of chance. */
+/** A blocked write holds one of the cache's 256 locks, so with the cache a random set of reads would block too. */
 const NO_CACHE = "disable_cache = true";
 
 const UNDER_AUDIT = {

@@ -3,7 +3,7 @@ import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { IncidentFixture } from "./incident-fixture.ts";
 
-/** From the fault until its problem is on the page of metrics. */
+/** The time allowed from a fault until its problem appears in the metrics. */
 const NOTICED_MS = 120_000;
 
 /**
@@ -38,7 +38,7 @@ export async function expectReported(fixture: IncidentFixture, wanted: readonly 
   return problems;
 }
 
-/** What has no alert is true for months, such as a version without fixes. */
+/** Problems without an alert are ignored, because they last for months, such as a version that gets no more fixes. */
 function hasAlert(name: string | undefined): boolean {
   return PROBLEMS.some((problem) => problem.name === name && problem.alert !== undefined);
 }

@@ -18,7 +18,10 @@ export async function restoreForeign(cluster: OpenBaoCluster) {
   return { rootToken: other.rootToken, shares: other.unsealKeys.slice(0, seal.threshold) };
 }
 
-/** A node seals itself when it has got data that its key does not open. */
+/**
+ * Force-restores a foreign snapshot, and waits until every node has sealed itself because its key cannot decrypt the
+ * data.
+ */
 export async function restoreAndSeal(cluster: OpenBaoCluster, token: string, file: string): Promise<void> {
   await waitUntilReplicated(cluster);
   const leader = await cluster.activeNode();

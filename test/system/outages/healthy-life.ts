@@ -28,7 +28,7 @@ export type LifeSeen = {
   readonly alerts: readonly string[];
   /** At how many scrapes each problem was reported. A node that restarts is stopped, and then sealed, for a moment. */
   readonly problems: Readonly<Record<string, number>>;
-  /** At how many scrapes no voter could be spared, by our count and by autopilot's. */
+  /** The number of scrapes with a failure tolerance of 0, by sealwatch's count and by autopilot's. */
   readonly withoutMargin: { readonly ours: number; readonly autopilot: number };
 };
 
@@ -83,7 +83,10 @@ export async function liveHealthily(life: HealthyLife): Promise<LifeSeen> {
   return await readLife(fixture);
 }
 
-/** Of an hour it lasts three minutes: longer than any alert waits that a lagging standby could raise. */
+/**
+ * Writes heavily for three minutes per hour. That is longer than the `for` of any alert that a lagging standby could
+ * raise.
+ */
 async function rush({ cluster, minutes, report }: Life): Promise<void> {
   const { address } = await cluster.activeNode();
   const seconds = minutes * 3;

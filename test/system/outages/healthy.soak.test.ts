@@ -4,7 +4,10 @@ import { liveHealthily } from "./healthy-life.ts";
 
 jest.setTimeout(600_000);
 
-/** An hour has these events minutes apart. In three minutes they may change the leader as often as a sick cluster does. */
+/**
+ * This alert is tolerated. The events of an hour happen within three minutes here, so the leader may really be
+ * flapping.
+ */
 const TRUE_IN_HASTE = "warning VaultLeaderFlapping";
 
 /* `node test/system/outages/healthy-hour.ts vault` does the same for an hour. */

@@ -81,7 +81,7 @@ export async function startIncidentFixture(
   };
 }
 
-/** The rules are loaded after the first scrape: before it, SealwatchDown would be right. */
+/** Loads the rules only after the first scrape, because SealwatchDown would rightly fire before it. */
 function scrapesAndRules(
   prometheus: RunningPrometheus,
   { job, home, tuning }: { readonly job: ScrapeJob; readonly home: string; readonly tuning: Tuning },

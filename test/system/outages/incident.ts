@@ -13,28 +13,31 @@ export type Incident = {
   readonly only?: ServerProduct;
   /** The name of the problem that must be reported. */
   readonly problem: string;
-  /** Problems that are true as well. No other may be reported beside it. */
+  /** Other problems that are also true. No further problem may be reported. */
   readonly beside?: readonly string[];
-  /** What made it worse when it was tried on a real server. */
+  /** The remedies that made the incident worse when they were tried on a real server. */
   readonly harmful?: readonly ForbiddableRemedy[];
-  /** What the runbook must find, where it says so in its own words; default: the problem's sentence. */
+  /** The finding that the runbook must show, if it uses its own words. Default: the problem's sentence. */
   readonly finding?: string;
-  /** What the runbook must advise, where it does so in its own words; default: what the problem says that helps. */
+  /** The advice that the runbook must show, if it uses its own words. Default: the problem's advice. */
   readonly advice?: string;
   /** The card is opened once it says this. Until a restarted node is healthy, it offers the recovery instead. */
   readonly cardAdvice?: string;
   /** HCL at the end of every node's configuration. */
   readonly extraConfig?: string;
   /**
-   * Set if another problem with the same alert comes first. Alertmanager sends an alert's texts once, so the alert waits
-   * as long as shipped, or until this problem is reported.
+   * Set if another problem with the same alert appears first. Alertmanager sends an alert's texts only once, so the
+   * test delays the alert for its shipped `for`, or until this problem is reported.
    */
   readonly changesTexts?: true;
-  /** A problem of `beside` whose alert has no other test. It names the test, and must fire and resolve too. */
+  /**
+   * A problem from `beside` whose alert has no other test. The test is named after that alert, which must also fire and
+   * resolve.
+   */
   readonly alsoAlerts?: string;
   /** Set if sealwatch meets the incident at its first poll: `make` does not call `watch`. The alert must be quiet afterwards. */
   readonly unwatched?: true;
-  /** Set if the next incident may have this cluster, with its `extraConfig`. */
+  /** Set if the next incident may reuse this cluster, including its `extraConfig`. */
   readonly leavesNoTrace?: true;
   readonly make: (environment: IncidentEnvironment) => Promise<ActiveIncident>;
 };

@@ -58,7 +58,7 @@ const INCIDENTS: readonly Incident[] = [
       await node.removeData();
       await growLog();
       await node.start();
-      // It reads the log so slowly that it takes its old removal for the present.
+      // On a slow disk, the node replays the log so slowly that it mistakes its old removal for a current one.
       await using _ = slowDownDisk(node.pid ?? 0, 200);
       await unsealUntilRemoved(cluster, node);
       return { node: node.name, heal: async () => await joinAnew(node) };

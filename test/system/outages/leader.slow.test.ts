@@ -40,7 +40,7 @@ async function leakConnections({ cluster, hold }: AlertTestEnvironment, leader: 
   const missing = wanted - (await readdir(`/proc/${leader.pid}/fd`)).length;
   await repeat(missing, async () => await once(open(), "data"));
   await limitFiles(leader, LIMIT);
-  // These wait, and take each descriptor that becomes free.
+  // These extra connections queue up, and take each file descriptor that becomes free.
   if (wanted >= LIMIT) Array.from({ length: 50 }, open);
   return async () => {
     await limitFiles(leader, 8 * LIMIT);
@@ -94,7 +94,7 @@ const RESTARTS: AlertTestCase = {
       const isSeen = `sealwatch_server_start_timestamp_seconds{vault_node="${leader.name}"}`;
       await waitForSeries(prometheus, `${isSeen} and timestamp(${isSeen}) > ${Date.now() / 1000 + 2}`);
       if ((await prometheus.query('sealwatch_problem{problem="leader-restarts"}')).length > 0) break;
-      // Each of three nodes may lead once before the first restart shows.
+      // Each of the three nodes may lead once before sealwatch sees the first restart.
       expect(kills).toBeLessThan(6);
       await restart(leader);
       await waitUntilSettled(cluster);

@@ -22,7 +22,7 @@ policy = any
 commonName = supplied
 `;
 
-/** Lets a node show a certificate of 90 days that expires in so many, while a good one lies on its disk. */
+/** Makes a node serve a 90-day certificate that expires in `daysLeft` days, while a valid one is on its disk. */
 export async function showOldCertificate(cluster: OpenBaoCluster, node: OpenBaoNode, daysLeft: number): Promise<void> {
   const cwd = dirname(cluster.caFile);
   const file = join(cwd, `${node.name}.pem`);

@@ -10,7 +10,7 @@ import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 
-/** Changes a node's configuration file, which counts from its next start; gives what puts it back. */
+/** Edits a node's configuration file, with effect from its next start. Returns a function that restores the file. */
 export async function editConfig(
   { directory }: OpenBaoNode,
   edit: (text: string) => string,

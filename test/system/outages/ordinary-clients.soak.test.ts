@@ -18,7 +18,7 @@ const SCRAPE_MS = 15_000;
 
 const OF_CLIENTS = PROBLEMS.filter(({ needs }) => needs.includes("outcomes")).map(({ name }) => name);
 
-/** Each second, a kind of request comes in a burst of up to `most` with this chance. */
+/** Each second, each kind of request has this `chance` of a burst of up to `most` requests. */
 const BURSTS = {
   read: { chance: 0.4, most: 20 },
   write: { chance: 0.2, most: 5 },

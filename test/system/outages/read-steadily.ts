@@ -75,7 +75,7 @@ async function startClients(cluster: OpenBaoCluster, backend: Backend): Promise<
   );
 }
 
-/** Vault leaves the signature to the backend. */
+/** The signature is fake, because Vault leaves its verification to the backend. */
 function serviceAccountToken(): string {
   const account = { namespace: "shop", serviceaccount: { name: "api", uid: "1" } };
   const parts = [{ alg: "RS256" }, { sub: "system:serviceaccount:shop:api", "kubernetes.io": account }, "signature"];
@@ -94,7 +94,7 @@ async function readStatus({ directory, env }: DrillFixture, config: string): Pro
   };
 }
 
-/** True of every test cluster. */
+/** Problems to ignore, because every test cluster has them. */
 const UNRELATED = new Set(["unfixed-version", "stale-backup"]);
 
 /** The problems that `serve` has found at its last poll. */

@@ -28,7 +28,7 @@ async function logInFirstTime(cluster: OpenBaoCluster, role: string): Promise<vo
   await cluster.call(leader, "POST", "auth/approle/login", { role_id: role }, "");
 }
 
-/** Limits count by address, and 127.0.0.1 is refused. */
+/** Sends from 127.0.0.2, because the rate limit counts per address and already refuses 127.0.0.1. */
 async function raiseLimit(address: string, token: string): Promise<void> {
   const options = { method: "POST", localAddress: "127.0.0.2", agent: false, headers: { "x-vault-token": token } };
   const sent = request(`${address}/v1/${QUOTA}`, options, (response) => response.resume());

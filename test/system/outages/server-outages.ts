@@ -62,7 +62,7 @@ async function fillStorage(cluster: OpenBaoCluster, resources: AsyncDisposableSt
   await waitFor("a full storage", async () => (await isFull()) || undefined, { everyMs: 1 });
 }
 
-/** Damages the entries whose full path is like `pattern`. They are read when another node takes over. */
+/** Corrupts the storage entries whose full path is LIKE `pattern`. The next leader reads them when it takes over. */
 async function damageEntries(resources: AsyncDisposableStack, pattern: string): Promise<Prepared> {
   const storage = resources.use(await startPostgresqlStorage());
   return {
@@ -80,7 +80,10 @@ function setLimit({ pid }: OpenBaoNode, limit: string): void {
   execFileSync("prlimit", ["--pid", String(pid), limit]);
 }
 
-/** Raft's log must first outgrow the limit, which the server's own log stays below. */
+/**
+ * Limits the size of a node's files. Raft's log is first grown beyond that limit, while the server's own log stays
+ * below it.
+ */
 async function refuseRaftWrites(cluster: OpenBaoCluster, node: OpenBaoNode, resources: AsyncDisposableStack) {
   const leader = await cluster.activeNode();
   for (let count = 0; count < 12; count++) await write(cluster, `cubbyhole/${count}`, { a: "a".repeat(300_000) });

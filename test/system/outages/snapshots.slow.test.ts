@@ -12,7 +12,10 @@ import { runIncidents } from "./run-incidents.ts";
 import type { ActiveIncident, IncidentEnvironment, Incident } from "./incident.ts";
 import { FIRST_BACKUP } from "./incident-fixture.ts";
 
-/** Saves whatever is served, as `curl -o` does. The file is dated back: for ten minutes it might still be written. */
+/**
+ * Saves whatever is served, as `curl -o` does. The file is backdated, because a file counts as possibly unfinished for
+ * ten minutes.
+ */
 async function saveResponse(
   { cluster, backups }: IncidentEnvironment,
   address: string,
@@ -62,7 +65,7 @@ const INCIDENTS: readonly Incident[] = [
       const prometheus = await watch();
       const { shares } = await restoreForeign(cluster);
       const node = cluster.node("vault-0");
-      // A node of OpenBao now and then requests as many shares as the other cluster did.
+      // An OpenBao node sometimes asks for as many key shares as the other cluster needed.
       const { t: needed } = (await cluster.call(node, "GET", "sys/seal-status")).body as { t: number };
       for (const [given, key] of cluster.unsealKeys.slice(0, needed).entries()) {
         await waitForSeries(prometheus, `sealwatch_node_seal_progress{vault_node="${node.name}"} == ${given}`);

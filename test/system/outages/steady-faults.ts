@@ -18,17 +18,20 @@ export type SteadyEnvironment = {
 
 export type SteadyFault = {
   readonly title: string;
-  /** The problems that are true of it. */
+  /** The problems that are true during this fault. */
   readonly problems: readonly string[];
   /** The title and the advice of the next action. */
   readonly answer: (environment: SteadyEnvironment) => RegExp;
-  /** Set if a terminal without the store cannot always tell it: it knows no past, or its requests time out. */
+  /**
+   * Set if a terminal without the store cannot always recognise the fault, because it lacks the history or its requests
+   * time out.
+   */
   readonly needsHistory?: true;
   /** Returns the repair. */
   readonly make: (environment: SteadyEnvironment) => Promise<() => Promise<unknown>>;
 };
 
-/** What an auth method asks at every login. */
+/** The external service that an auth method calls at every login. */
 export type Backend = Disposable & { readonly address: string; delayMs: number };
 
 export async function startBackend(): Promise<Backend> {

@@ -27,7 +27,7 @@ export async function waitForSeries(prometheus: RunningPrometheus, query: string
   }
 }
 
-/** A runbook that was opened from an alert's card, up to where it waits for people. */
+/** A runbook that was started from an alert's card, and has run until it waits for people. */
 export type Opened = {
   readonly runbook: string;
   /** Everything that it showed them. */
@@ -65,7 +65,7 @@ function isWaiting(run: LoadedRun["run"]): boolean {
   return ["gate", "asking", "stuck", "unknown", "held"].includes(phase.name);
 }
 
-/** By what a call or a command is known that does it. */
+/** For each remedy, a pattern that recognises a call or a command that performs it. */
 const MARKS: Readonly<Record<ForbiddableRemedy, RegExp>> = {
   "step-down": /step-down/u,
   restart: /restart/u,
@@ -75,14 +75,14 @@ const MARKS: Readonly<Record<ForbiddableRemedy, RegExp>> = {
   unseal: /unseal/u,
 };
 
-/** Picks the offers that do one of these. */
+/** Returns the offered calls and commands that perform one of the harmful remedies. */
 export function harmfulOffers({ offered }: Opened, harmful: readonly ForbiddableRemedy[]): readonly string[] {
   return offered.filter((offer) => harmful.some((remedy) => MARKS[remedy].test(offer)));
 }
 
 /**
- * Waits until the wanted problems and their alerts are reported at two scrapes in a row, and nothing else than what is
- * true beside them: a consequence may come before its cause, and must not stay.
+ * Waits until the wanted problems and their alerts are reported at two scrapes in a row, with nothing else except
+ * `beside`. A consequence may be reported before its cause, but must then disappear.
  */
 export async function waitForOnly(
   fixture: IncidentFixture,
@@ -90,7 +90,7 @@ export async function waitForOnly(
   beside: readonly Problem[] = [],
 ): Promise<void> {
   const namesOf = (problems: readonly Problem[]) => problems.flatMap(({ name, alert = name }) => [name, alert]);
-  // What has no alert is true for months, such as a version without fixes.
+  // Problems without an alert are allowed, because they last for months, such as a version that gets no more fixes.
   const allowed = namesOf([...wanted, ...beside, ...PROBLEMS.filter(({ alert }) => alert === undefined)]);
   const scrapes = new Set<number | undefined>();
   const isRight = async (): Promise<true | undefined> => {
@@ -117,7 +117,7 @@ async function reportedNames({ prometheus, alertmanager }: IncidentFixture): Pro
   ];
 }
 
-/** Names what `sealwatch status` says must not be done now. */
+/** Returns the remedies that `sealwatch status` currently forbids. */
 export async function forbiddenNow(fixture: IncidentFixture): Promise<readonly ForbiddableRemedy[]> {
   const [report] = JSON.parse(await fixture.terminal("status", "--json")) as readonly StatusReport[];
   return (report?.problems ?? []).flatMap(({ forbids }) => forbids.map(({ remedy }) => remedy));

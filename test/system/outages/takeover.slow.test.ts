@@ -29,7 +29,8 @@ const INCIDENTS: readonly Incident[] = [
       const prometheus = await watch();
       const heal = await obstruct(cluster, ["audit-file-a.log", "audit-file-b.log"]);
       await (await cluster.activeNode()).kill();
-      // A run takes the first 20 s for an ordinary election. The alert as shipped comes later.
+      // A run treats the first 20 s as an ordinary election. With its shipped `for`, the alert would fire later than
+      // that.
       await waitForSeries(prometheus, 'sealwatch_problem{problem="failing-takeovers"} offset 20s');
       return { heal };
     },

@@ -30,7 +30,7 @@ const INCIDENTS: readonly Incident[] = [
       const token = await cluster.createToken(`path "auth/token/create" { capabilities = ["update"] }`);
       await repeat(1200, async () => await cluster.call(leader, "POST", "auth/token/create", {}, token));
       await watch();
-      // The work outlasts the request.
+      // The request is not awaited, because the revocation takes longer than its time limit.
       void cluster.call(await cluster.activeNode(), "POST", "auth/token/revoke", { token }).catch(() => undefined);
       const isOver = async (): Promise<true | undefined> => {
         const { body } = await cluster.call(await cluster.activeNode(), "GET", "auth/token/accessors?list=true");

@@ -26,7 +26,7 @@ export type ClientCase = {
   readonly inject: () => Promise<unknown>;
   /** What the first screen must show: the caller and the cause. */
   readonly shows: readonly RegExp[];
-  /** What a person does after the screen's commands, whose output it gets. */
+  /** The work that a person does after running the screen's commands. It receives their output. */
   readonly byHand?: (printed: string) => Promise<unknown>;
 };
 
@@ -81,7 +81,7 @@ export async function startEnvironment(resources: AsyncDisposableStack, product:
     ...environment,
     fixture,
     product,
-    /** The log is old enough to tell a new failure from the healthy clients' standing ones. */
+    /** Resolves once the log has enough history to tell a new failure from the healthy clients' usual failures. */
     past: past.promise,
     /** The CA of the certificate with which the node has started. Clients trust another one too. */
     firstCa,

@@ -16,7 +16,10 @@ import {
 
 jest.setTimeout(300_000);
 
-/** The job's token expires by itself, so it comes first. The test's own client cannot reach the node after the last. */
+/**
+ * The order matters. The job's token expires by itself, so that case is first. After the last case, the test's own
+ * client cannot reach the node.
+ */
 const CASES = {
   nightly: tokenReachesMaxTtl,
   reports: policyLacksData,
