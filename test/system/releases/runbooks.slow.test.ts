@@ -16,7 +16,7 @@ const CORRECTED: Readonly<Record<string, readonly string[]>> = {
   "0.1.0 runbooks/emergency-seal.test.yaml": [
     "HashiCorp's server seals leaders only, so people stop the process of the last one",
   ],
-  // A node that hangs still has its data.
+  // A frozen node is not lost, because it still has its data.
   "0.1.0 runbooks/lost-peer.test.yaml": ["a frozen machine is as lost as one that is gone"],
   "0.1.0 runbooks/no-leader.test.yaml": ["frozen machines are as lost as those that are gone"],
   // The diagnosis knows the KMS key, so the same refusal comes one step earlier.

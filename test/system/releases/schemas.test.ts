@@ -18,7 +18,7 @@ const listOf = (value: unknown) => (value ?? []) as string[];
 const valuesOf = (schema: Schema) =>
   "const" in schema ? [schema["const"]] : (schema["enum"] as unknown[] | undefined);
 
-/** The forms that a schema allows, with references followed. */
+/** Returns the alternatives that a schema allows, with references resolved. */
 function formsOf(schema: Schema, root: Schema): Schema[] {
   const { $ref, anyOf, oneOf, ...own } = schema;
   if (typeof $ref === "string") {
@@ -33,7 +33,7 @@ function formsOf(schema: Schema, root: Schema): Schema[] {
   return choices.flatMap((choice) => formsOf(choice, root)).map((form) => (own["type"] ? { ...own, ...form } : form));
 }
 
-/** What is narrower in one form itself, leaving out what it contains. */
+/** Lists the ways in which one alternative accepts less than before, ignoring its nested schemas. */
 function narrowedForm(before: Schema, now: Schema): string[] {
   const [old, values] = [valuesOf(before), valuesOf(now)];
   const types = old !== undefined && values !== undefined ? [] : listOf([now["type"] ?? []].flat());
@@ -80,7 +80,8 @@ function narrowed(released: Schema, current: Schema): string[] {
     const known = compared.get(before) ?? new Map<Schema, string[]>();
     compared.set(before, known);
     if (!known.has(now)) {
-      // A loop holds steps, so a pair may be met again while it is compared.
+      // The schema is recursive, because a loop holds steps. This placeholder ends the recursion if the pair comes up
+      // again.
       known.set(now, []);
       const nearest = (form: Schema) =>
         formsOf(now, current)

@@ -16,7 +16,10 @@ import { install, startServers, type Installation, type Servers } from "./instal
 
 const COMMITS = { "0.1.0": "7653b10", "1.0.0": "934bb50c", "1.1.0": "898a6c3e", "1.2.0": "1589e897" };
 const STORES = ["PostgreSQL", "SQLite"];
-/** Every release's data is migrated in both stores. Its policy, Roles and values are tried with one, in turns. */
+/**
+ * Every release's data is migrated in both stores. Its policy, Roles and values are tested with only one store, which
+ * alternates.
+ */
 const SETUPS = Object.entries(COMMITS).flatMap(([version, commit], index) =>
   STORES.map((store) => ({ version, commit, store, triesEverything: store === STORES[index % STORES.length] })),
 );
@@ -85,7 +88,7 @@ describeOnBoth(NEEDS, "an upgrade of sealwatch", (product) => {
     it.each(["status", "doctor"])("%s finds no problem", async (command) => {
       const { code, out, err } = await sealwatch(command);
       expect(code === 0 ? err : out + err).toBe("");
-      // It still names an optional line that is missing.
+      // doctor still names the optional policy line that the policy of 0.1.0 lacks.
       if (command === "doctor") expect(out.includes("sys/ha-status")).toBe(setup.version === "0.1.0");
     });
 
