@@ -3,7 +3,10 @@ import { expect, it } from "@jest/globals";
 import { stepAtPath } from "../../../src/runbook/steps.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
 
-/** Every step of 934bb50c that people answer, with what it takes. Their tests and scripts name these, so never edit it. */
+/**
+ * Every step of release 934bb50c that people answer, with the answers that it accepts. Users' tests and scripts name
+ * these, so never edit this fixture.
+ */
 const RELEASED = JSON.parse(readFileSync(new URL("../../fixtures/released-answers.json", import.meta.url), "utf8"));
 
 function takes(step) {

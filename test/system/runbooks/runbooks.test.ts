@@ -91,7 +91,10 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
   });
 });
 
-/** What these steps must be permitted. Without a token the diagnosis says what it does not know, so it needs nothing. */
+/**
+ * Returns the policy that a runbook's steps need. The diagnosis needs none, because without a token it reports what is
+ * unknown.
+ */
 function policyNeeded(runbook: Runbook): ReturnType<typeof policyFor> {
   expect(runbook.steps).not.toEqual([]);
   const withoutDiagnosis = [...checks].map(([name, check]) => {

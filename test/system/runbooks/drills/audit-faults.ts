@@ -9,14 +9,14 @@ import { waitFor } from "../../../../src/demo/wait-for.ts";
 
 const run = promisify(execFile);
 
-/** A read that has not come back by then hangs. */
+/** A read that takes longer than this counts as hanging. */
 const HANGS_MS = 2000;
 /** A pipe holds 64 KiB, and a read writes two records of about a kilobyte. */
 const MOST_READS = 500;
 const SMALL_DISK = "4m";
 const FULL = "/dev/full";
 
-/** What was made of a node's audit devices, and how it is undone. */
+/** A fault of a node's audit devices, with the functions that fix it and cause it again. */
 export type AuditFault = AsyncDisposable & {
   /** A description of the fault. */
   readonly fault: string;
@@ -24,7 +24,10 @@ export type AuditFault = AsyncDisposable & {
   readonly again: () => Promise<void>;
 };
 
-/** Leads one of the two devices into a named pipe whose reader, a log shipper, is then stopped; audited reads are made until one hangs. */
+/**
+ * Points one of the two audit devices at a named pipe, and stops the log shipper that reads it. Then sends audited
+ * reads until one hangs.
+ */
 export async function blockAudit(
   cluster: OpenBaoCluster,
   node: OpenBaoNode,
@@ -76,7 +79,10 @@ async function hangs(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<boolea
   return hung;
 }
 
-/** Moves both devices onto a small disk of its own and fills it. Where nothing can be mounted, they lead to `/dev/full`. */
+/**
+ * Moves both audit devices to a small disk, and fills that disk. If no disk can be mounted, they write to `/dev/full`
+ * instead.
+ */
 export async function fillAuditDisk(node: OpenBaoNode): Promise<AuditFault> {
   const disk = join(node.directory, "audit-disk");
   await run("mkdir", [disk]);
@@ -104,7 +110,7 @@ export async function fillAuditDisk(node: OpenBaoNode): Promise<AuditFault> {
   };
 }
 
-/** Gives every device another file, which it opens on SIGHUP. */
+/** Replaces each device's file with a symlink to another file, and sends SIGHUP so that the node reopens it. */
 async function lead(node: OpenBaoNode, to: (file: string) => string): Promise<void> {
   for (const { file } of AUDIT_DEVICES) {
     const path = join(node.directory, file);

@@ -3,7 +3,7 @@ import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../../../src
 import { openBaoForTest, type TestClusterOptions } from "../../../support/openbao.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 
-/** What the clusters of these drills are, for their records. */
+/** The description of these drills' clusters, for the drill records. */
 export const AUTO_UNSEALED = "3 nodes, auto-unseal with a transit key of another cluster";
 
 /** The other cluster, whose transit key unseals ours. */
@@ -29,7 +29,7 @@ export async function restartSealed(fixture: DrillFixture, node: OpenBaoNode): P
   expect(await isSealed(fixture, node)).toBe(true);
 }
 
-/** The plainest seal of the product that unseals by itself: Vault has no static key. */
+/** The simplest auto-unseal of each product. Vault uses transit, because it has no static seal. */
 export function autoUnsealOf(kms: OpenBaoCluster): NonNullable<TestClusterOptions["seal"]> {
   return kms.product === "vault" ? { type: "transit", from: kms } : { type: "static" };
 }

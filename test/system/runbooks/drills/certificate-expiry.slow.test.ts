@@ -166,7 +166,7 @@ async function checkFiles(
   return printed;
 }
 
-/** The run must stand at this very node. */
+/** Runs the printed commands that reload a certificate, and expects them to be for this node. */
 async function sighup(shell: OperatorShell, moment: StepContext, { pid, address }: OpenBaoNode): Promise<void> {
   const [kill = "", show = ""] = commandsOf(moment);
   expect(show).toContain(new URL(address).host);

@@ -33,7 +33,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "runbooks with the audit log"
       30_000,
     );
 
-  /** `undo` is what the person does where the task names a setting, and so has no command that repairs it. */
+  /** If the task only names a setting and has no repair command, `undo` is the repair that the person makes. */
   async function drill(caller, beginning, undo = async (_task) => {}) {
     const fix = async (moment) => {
       const task = JSON.stringify((await waitForTask(":page_facing_up:")).blocks);

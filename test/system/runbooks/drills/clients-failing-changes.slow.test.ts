@@ -1,4 +1,7 @@
-/* Public reports of outages that follow a change. Three nodes, because each of OpenBao's refuses its own share. */
+/*
+ * Publicly reported outages that follow a change. The cluster has three nodes, because each OpenBao node refuses its
+ * own share of the requests.
+ */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
@@ -14,7 +17,9 @@ import { endDrill } from "./record.ts";
 
 jest.setTimeout(400_000);
 
-/** `shows` is in what the person reads, followed by the output of the command for the audit log. */
+/**
+ * `shows` must match the text that the person reads, followed by the output of the command that searches the audit log.
+ */
 const OUTAGES = {
   signingKeyRotated: { request: "jwtLogin", problem: /"mount-failing".*"auth\/jwt\/"/u, shows: /× auth\/jwt\/login/u },
   roleLockedOut: {

@@ -207,7 +207,7 @@ describeOnBoth(DELIVERY_NEEDS, "clients-failing with secret delivery", (product)
 
   it("does not check without rights, and changes no exit code", async () => {
     const codes = async () => [(await run("status")).code, (await run("doctor")).code];
-    // A fault whose end the server has not seen would stay unknown.
+    // Waits until the server has seen the previous fault end. Otherwise that problem would stay unknown.
     await waitForCount(problems, 0);
     await waitForCount(unjudged, 0);
     const before = await codes();

@@ -28,7 +28,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "clients-failing o
   const logIn = async () =>
     (await write(fixture.cluster, "auth/token/create", { policies: ["shop"], ttl: "99h" })).auth;
 
-  /** Gives what the person read before `cure`. */
+  /** Runs the drill, and returns the task that the person read before `cure`. */
   async function drill({ beginning, cure, request, ...story }) {
     let read = "";
     const fix = async ({ loaded: { run } }) => {

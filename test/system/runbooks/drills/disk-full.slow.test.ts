@@ -25,7 +25,7 @@ const describeAsRoot = process.getuid?.() === 0 ? describe : describe.skip;
 const THREE = "3 nodes, Shamir 2 of 3";
 const LARGE = { value: "x".repeat(400_000) };
 
-/** The watch ends by itself when the node gives no figure. */
+/** Nobody acts here, because the task's watch ends by itself when the node reports no disk usage. */
 const leftAlone: StepHandler = async () => {};
 
 describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (product) => {
@@ -96,7 +96,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
           room: async (moment) => {
             expect(await shell(filled(commandsOf(moment)[0] ?? "", second))).toMatchObject({ code: 0 });
             await waitForProgress(moment, "% of");
-            // The server opens a file anew after a failed write, so a deleted one stays open only while there is room.
+            // The server reopens its file after a failed write, so a deleted file stays open only while the disk has
+            // room.
             await rm(first);
             const { printed } = await shell(listDeleted);
             descriptor = /(\d+)[uw] +REG.*audit-file-a[.]log \(deleted\)/u.exec(printed)?.[1] ?? "";
@@ -174,7 +175,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
         await using fixture = await startDrill({ product, nodes: 3 });
         const { cluster } = fixture;
         const [node] = await standbysOf(cluster);
-        // All nodes share this machine, so the leader would report an ext4 disk as its own.
+        // Uses a tmpfs. All nodes share this machine, so the leader would report an ext4 disk as its own.
         await using disk = await moveDataToSmallDisk(cluster, node, { mebibytes: 8, only: "vault.db", type: "tmpfs" });
         await writeUntil(cluster, async () => await Promise.resolve(node.pid === undefined));
         expect(await node.log()).toContain("vault.db: no space left on device");

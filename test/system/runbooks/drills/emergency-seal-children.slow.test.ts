@@ -16,7 +16,7 @@ import { saidIn } from "./upgrade-steps.ts";
 
 jest.setTimeout(1_200_000);
 
-/** Enough for the revocation to outlast its call. */
+/** Enough child tokens that revoking them takes longer than the call's time limit. */
 const CHILDREN = 600;
 
 describeOnBoth(["vault", "openbao"], "emergency-seal with a stolen token that has made hundreds", (product) => {
@@ -30,7 +30,7 @@ describeOnBoth(["vault", "openbao"], "emergency-seal with a stolen token that ha
     await makeToken("create-orphan");
     await listFromAuditLog(fixture, stolen);
     const before = (await listAccessors(cluster)).length;
-    // As between zones: on loopback a fast machine revokes some hundreds within the call.
+    // Adds latency as between zones. On loopback, a fast machine would revoke hundreds of tokens within the call.
     for (const { link } of cluster.nodes) link?.delay(2);
     const refused = { afterMs: 0, tokensLeft: 0 };
 

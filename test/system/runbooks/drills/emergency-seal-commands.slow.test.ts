@@ -67,7 +67,7 @@ async function startAdmin(fixture: DrillFixture) {
       history.push(line);
       return await shell(fillIn(line, values));
     },
-    /** The second device's log, so that the first salt does not match. */
+    /** Leaks a token, and uses the second audit device's log, so that the first device's salt does not match. */
     leakToken: async () => {
       const { client_token: token, accessor } = (await api("POST", "auth/token/create", { policies: ["default"] })).body
         .auth;
@@ -150,7 +150,7 @@ async function restrictLogins(admin: Admin): Promise<void> {
       "stopped",
     );
     expect(refused.run.gates).toEqual([]);
-    // The refusal is right: the same quota, set by hand, limits nothing.
+    // Proves that the refusal is right. The same quota, set by hand, limits nothing.
     await api("POST", "sys/quotas/rate-limit/manual", { path: "auth/approle/", rate: 1, interval: 180 });
     expect(await logins()).toBe(20);
     for (const name of ["usual", "manual"]) await api("DELETE", `sys/quotas/rate-limit/${name}`);
@@ -264,7 +264,7 @@ async function raiseFirewall({ run, hosts, ports }: Admin, [block, allow, test]:
       `curl -gks -m 3 -o /dev/null -w '%{http_code}' https://[2001:db8:${link}::1]:${ports[0]}/v1/sys/seal-status || true`,
     );
   expect([await verdicts(client), await overIpv6(client, 2)]).toEqual([["OPEN", "OPEN", "OPEN"], "200"]);
-  // First without a firewall, then again beside one that accepts the ports.
+  // Runs the command first without a firewall, and then beside a firewall that accepts the ports.
   await run(block, {}, node);
   await node(
     `nft 'add table inet filter; add chain inet filter input { type filter hook input priority 0; }; add rule inet filter input tcp dport { ${ports.join()} } accept'`,

@@ -42,7 +42,7 @@ const OPENING: Script = {
   let_in: doneBy("alice"),
 };
 
-/** The new pod unseals itself, and the step sees that. */
+/** Nobody acts here, because the new pod unseals itself and the step detects that. */
 const nothingToDo = fixedBy(async () => {});
 
 describeOnBoth(NEEDS, "an emergency on Kubernetes", (product) => {

@@ -14,7 +14,7 @@ const THREE = { product: "vault", nodes: 3, tls: false } as const;
 const COMMAND = { command: "runbook emergency-seal prod" };
 const begun = `/vault ${COMMAND.command}`;
 
-/** It has no handler for a call of unknown outcome: that question fails the drill. */
+/** This script has no handler for a call of unknown outcome, so that prompt fails the drill. */
 const UNTIL_SEALED: Script = {
   measure: answeredBy("alice", "seal everything"),
   reason: answeredBy("alice", "a token leaked"),

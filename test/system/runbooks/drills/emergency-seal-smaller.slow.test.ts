@@ -18,12 +18,12 @@ import { endDrill } from "./record.ts";
 import { listTokensOf, LISTS } from "./revocation-list.ts";
 import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 
-/** Said to each test: `describeWith` sets what the others have. */
+/** This timeout is passed to each test, because `describeWith` sets the default timeout. */
 const PATIENCE_MS = 240_000;
 
 const COMMAND = { command: "runbook emergency-seal prod" } as const;
 
-/** Whoever began it, a wrong name, and then a no: nothing is called. */
+/** The starter tries to approve, an approver types a wrong name, and another rejects. No call may be made. */
 const wrongTurns: StepHandler = async ({ fixture, loaded }: StepContext) => {
   expect(await approve(fixture, loaded, "alice")).toContain("alice");
   expect(await approve(fixture, loaded, "bob", "staging")).toContain("type the cluster's name exactly: prod");

@@ -5,15 +5,15 @@ import { othersThan } from "./raft-of.ts";
 /** A frozen leader is missed after seconds; on a busy machine after more of them. */
 const LONG = { timeoutMs: 100_000 } as const;
 
-/** A lead that comes and goes. */
+/** A cluster whose leader keeps changing. */
 export type Flapping = AsyncDisposable & {
-  /** Resolves when the lead has gone to another node so often. */
+  /** Resolves when the leader has changed this many times. */
   readonly turned: (times: number) => Promise<void>;
   /** Stops it; all nodes run when it resolves. */
   readonly stop: () => Promise<void>;
 };
 
-/** Stops whoever leads (SIGSTOP) until another node does, and so on, as a machine does that is paused again and again. */
+/** Repeatedly freezes the leader (SIGSTOP) until another node takes over, as if its machine were paused. */
 export function startFlapping(cluster: OpenBaoCluster): Flapping {
   const over = new AbortController();
   let turns = 0;

@@ -11,7 +11,7 @@ import type { DrillFixture } from "./drill-fixture.ts";
 const SCRIPTS = {
   sealwatch: `exec "${process.execPath}" "${join(packageRoot, "src/main.ts")}" "$@"`,
   sudo: 'exec "$@"',
-  // The servers are no services, so the drill does what this prints.
+  // The servers are not systemd services, so this only prints its arguments, and the drill performs the action.
   systemctl: 'echo "$@"',
 };
 

@@ -11,7 +11,7 @@ import { respondsInTime, leasesOf, saidBy, startWriter, stepsOf, writeMs } from 
 
 jest.setTimeout(240_000);
 
-/** TLS costs the machine more than what these drills are about. */
+/** No TLS, because it would cost more CPU than the effects that these drills measure. */
 const THREE = { nodes: 3, tls: false } as const;
 const COMMAND = { command: "runbook high-latency prod" } as const;
 
@@ -76,7 +76,8 @@ describeOnBoth(
         path: "auth/token/create",
         body,
         parallel: 12,
-        // At most 240 a second: a storm begins at 50, and a flooding client at 1000.
+        // Limits the rate to 240 a second. That is above the 50 of a lease storm, and below the 1000 of a flooding
+        // client.
         pauseMs: 50,
       });
       await waitFor("1000 leases", async () => ((await leasesOf(cluster, active)) > before + 1000 ? true : undefined), {

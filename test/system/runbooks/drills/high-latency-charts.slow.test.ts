@@ -12,7 +12,7 @@ jest.setTimeout(300_000);
 
 const HOUR_SECONDS = 3600;
 const EVERY_SECONDS = 15;
-/** What the hour before was like: so many of each a second, each so many milliseconds long. */
+/** The rate of each operation during the previous hour. `CALM_MS` is how long each took. */
 const PER_SECOND = 20;
 const CALM_MS = 4;
 const SLOW_MS = 60;

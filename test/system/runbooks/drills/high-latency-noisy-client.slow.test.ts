@@ -14,15 +14,15 @@ import { inFlight, saidBy } from "./slowness.ts";
 jest.setTimeout(240_000);
 
 const QUOTA = "sys/quotas/rate-limit/high-latency";
-/** A secret that the server has more to do with than the client. */
+/** The size of a secret that costs the server more work than the client. */
 const LARGE = 200_000;
 /** Enough to keep every processor busy. With twice as many, a slow machine completes no measurement within 2 s. */
 const AT_ONCE = 16 * availableParallelism();
-/** TLS costs the machine more than what these drills are about. */
+/** No TLS, because it would cost more CPU than the effects that these drills measure. */
 const THREE = { nodes: 3, tls: false } as const;
 
 describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product) => {
-  // Finding the caller does not depend on the product, so each takes one way.
+  // Finding the caller does not depend on the product, so each product tests one of the two ways.
   const log = product === "vault" ? "searched" : "followed";
 
   it("names, limits and releases a noisy client", async () => {

@@ -7,7 +7,7 @@ import { saidBy, startWriter, stepsOf, writeMs } from "./slowness.ts";
 
 jest.setTimeout(240_000);
 
-/** TLS costs the machine more than what these drills are about. */
+/** No TLS, because it would cost more CPU than the effects that these drills measure. */
 const THREE = { nodes: 3, tls: false } as const;
 
 /** Far more than a busy machine adds to a request, so that sealwatch cannot take it for a wait for the processor. */

@@ -5,7 +5,7 @@ import { startRequestLoop } from "../../../support/request-loop.ts";
 /** Reads a secret with a leaked token on every node, again and again. */
 export type Intruder = AsyncDisposable & {
   readonly token: string;
-  /** Names the token in the audit log and in lists; no secret, and still to be seen by nobody in full. */
+  /** Identifies the token in the audit log and in lists. It is not a secret, but must still never be shown in full. */
   readonly accessor: string;
   /** Names of the nodes that returned the secret since a moment (`Date.now()`). */
   readonly gotFrom: (since: number) => readonly string[];
@@ -13,11 +13,14 @@ export type Intruder = AsyncDisposable & {
   readonly askedSince: (since: number) => number;
   /** Waits until these nodes (default: all) have returned the secret once more. */
   readonly getsFrom: (...nodes: readonly OpenBaoNode[]) => Promise<void>;
-  /** Waits until it got nothing anywhere for so many of its rounds over all nodes. */
+  /** Waits until the intruder has been refused on all nodes for this many rounds. */
   readonly getsNothing: (rounds?: number) => Promise<void>;
 };
 
-/** Enables userpass with one user who may read that secret, and gives what logs in as them: the status, and the token if there is one. */
+/**
+ * Enables userpass with one user who may read the secret. Returns a login function, which gives the status and any
+ * token.
+ */
 export async function prepareLogin(
   cluster: OpenBaoCluster,
 ): Promise<() => Promise<{ readonly status: number; readonly token: string }>> {
@@ -34,7 +37,7 @@ export async function prepareLogin(
   };
 }
 
-/** How long it waits between two reads of one node: a client that hurries, and leaves the machine time for others. */
+/** The pause between two reads of one node. It is short, but leaves CPU time for other work. */
 const INTERVAL_MS = 100;
 
 const READS = 'path "payments/*" { capabilities = ["read"] }';

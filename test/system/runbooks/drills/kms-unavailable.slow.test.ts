@@ -16,7 +16,7 @@ import { openShell } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
 import { standbysOf, stepsOf, allTextOf } from "./inspect.ts";
 
-/** A backup without the key gets a successful response. OpenBao's holds nothing; Vault's has the data and lacks its end. */
+/** Without the KMS key, a snapshot request still succeeds. OpenBao's snapshot is empty, and Vault's is truncated. */
 async function expectBrokenBackup({ cluster, directory }: DrillFixture): Promise<void> {
   const active = await cluster.activeNode();
   const backup = await cluster.call(active, "GET", "sys/storage/raft/snapshot");

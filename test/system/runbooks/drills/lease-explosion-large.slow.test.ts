@@ -6,7 +6,7 @@ import { startDrill } from "./drill-fixture.ts";
 import { textOf } from "./path-of.ts";
 
 const MOUNTS = 300;
-/** A token role gives each its own prefix, as userpass does, without a password to hash. */
+/** A token role gives each user its own lease prefix, as userpass does, but without the cost of hashing a password. */
 const USERS = 12_000;
 const AT_ONCE = 20;
 const EXPORTER = {

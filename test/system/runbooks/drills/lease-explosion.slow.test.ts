@@ -9,7 +9,10 @@ import { BATCH, makeLeasesAt, mountLeaseSources, startNoisyClient, WEB } from ".
 import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 
-/** Of 20 000 (SEALWATCH_LEASES=20000) OpenBao revokes some hundred a second, on a busy machine far fewer. */
+/**
+ * The number of leases. With SEALWATCH_LEASES=20000, OpenBao revokes a few hundred a second, and far fewer on a busy
+ * machine.
+ */
 const STORM = Number(process.env["SEALWATCH_LEASES"] ?? "3000");
 const USED_WELL = 20;
 const PATIENCE_MS = 900_000;
@@ -120,7 +123,7 @@ async function leasesAt(cluster: OpenBaoCluster, path: string): Promise<number> 
   return (await namesAt(cluster, path)).length;
 }
 
-/** What Vault lists right below a path; its 404 is none. */
+/** Lists the entries directly below a lease path. A 404 means that there are none. */
 async function namesAt(cluster: OpenBaoCluster, path: string): Promise<readonly string[]> {
   const active = await cluster.activeNode();
   const { statusCode, body } = await cluster.call(active, "GET", `sys/leases/lookup/${path}?list=true`);

@@ -10,7 +10,7 @@ const AT_ONCE = 128;
 const INTERVAL_MS = 10;
 const MOST_ROUNDS = 20;
 
-/** The role whose leases explode, and one that is used as it should be. */
+/** `BATCH` is the role whose leases explode. `WEB` is used normally. */
 export const BATCH = "ssh/creds/batch";
 export const WEB = "ssh/creds/web";
 

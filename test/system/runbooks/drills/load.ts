@@ -5,7 +5,7 @@ import { startRequestLoop } from "../../../support/request-loop.ts";
 /** When something was tried and did not work, in Unix milliseconds. */
 export type Miss = { readonly from: number; readonly to: number };
 
-/** What came of a load: how much was done, and what no node would do. */
+/** The result of a load: the number of reads and writes, and those that failed or were lost. */
 export type LoadResult = {
   readonly reads: number;
   readonly writes: number;
@@ -18,7 +18,7 @@ export type LoadResult = {
 /** A writer and a reader at work. */
 export type Load = AsyncDisposable & { readonly end: () => Promise<LoadResult> };
 
-/** More than a node that is alive takes; a client tries the next one then. */
+/** A healthy node responds sooner than this. After this time, the client tries the next node. */
 const TIMEOUT_MS = 3000;
 
 /** Between two reads, and between two writes: the machine has other work. */

@@ -8,7 +8,7 @@ export async function loseQuorum(fixture: DrillFixture): Promise<readonly OpenBa
   const active = await cluster.activeNode();
   const lost = [active, ...cluster.nodes.filter((node) => node !== active).slice(0, 1)];
   for (const node of lost) await node.kill();
-  // HashiCorp's standbys believe in a lost leader for 12 s.
+  // HashiCorp Vault's standbys keep reporting a lost leader for 12 s.
   await waitFor(
     "the loss of the majority",
     async () =>

@@ -25,7 +25,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
-    // A run that checks while the standbys still hear the frozen leader names that as the cause.
+    // If the run checks while the standbys still report the frozen leader, it names that leader as the cause.
     expect(pathOf(carried.ended).filter((step) => step === "cause" || step === "repair")).not.toEqual([]);
     expect(pathOf(carried.ended)).not.toContain("fine");
     expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);

@@ -53,7 +53,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
       cluster.nodes.map(({ name }) => ({ id: name, voter: true, healthy: true })),
     );
     expect((await cluster.call(survivor, "GET", SECRET.path)).body).toMatchObject({ data: SECRET.body });
-    // It was read once, and is gone.
+    // The node has read peers.json once, and deleted it.
     await expect(readFile(join(survivor.directory, "data", "raft", "peers.json"))).rejects.toMatchObject({
       code: "ENOENT",
     });

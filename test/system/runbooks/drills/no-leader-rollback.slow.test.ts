@@ -59,7 +59,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "the way back from peers.json on
 
     await survivor.kill();
     await runPrinted(rollback);
-    // One lost node has a quorum only with the survivor, so the copy must count as the old voter.
+    // One lost node has a quorum only together with the survivor. So an election proves that the restored copy counts
+    // as the old voter.
     for (const node of [survivor, ...lost.slice(0, 1)]) {
       await node.start();
       await node.unseal();

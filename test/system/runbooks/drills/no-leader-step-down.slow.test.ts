@@ -26,7 +26,8 @@ describeOnBoth(
       await waitFor("another leader", async () => ((await cluster.activeNode()) === sick ? undefined : true), {
         timeoutMs: 120_000,
       });
-      // Whoever leads now hands over while the third is cut off, so that only the old leader can win; it stands for election again after 10 s.
+      // The new leader steps down while the third node is cut off, so only the old leader can win. The old leader
+      // stands for election again after 10 s.
       const next = await cluster.activeNode();
       const third = cluster.nodes.find((node) => node !== next && node !== sick);
       third?.link?.cut();

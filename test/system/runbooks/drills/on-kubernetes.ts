@@ -20,7 +20,7 @@ export type KubernetesDrillOptions = Pick<DrillOptions, "runbooks" | "config" | 
 export type KubernetesDrillFixture = DrillFixture & {
   readonly api: KubernetesApi;
   readonly pods: Pods;
-  /** sealwatch's own, which has `grants` at the start. */
+  /** sealwatch's service account, which starts with `grants`. */
   readonly account: ServiceAccount;
   readonly grants: readonly Grant[];
 };

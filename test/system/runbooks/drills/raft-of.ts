@@ -16,7 +16,8 @@ export async function readPeers(cluster: OpenBaoCluster): Promise<readonly Peer[
   const { servers } = (configuration.body as { data: { config: { servers: { node_id: string; voter: boolean }[] } } })
     .data.config;
   const states = (autopilot.body as { data: { servers: Readonly<Record<string, ServerState>> } }).data.servers;
-  // Until autopilot has seen its own promotion, it repeats that, and so brings back a node that was removed meanwhile.
+  // A voter counts as healthy only once autopilot has seen its own promotion of that node. Until then autopilot repeats
+  // the promotion, which would bring back a node that was removed meanwhile.
   const isHealthy = (state: ServerState | undefined, voter: boolean): boolean =>
     state?.healthy === true && !(voter && state.status === "non-voter");
   return servers

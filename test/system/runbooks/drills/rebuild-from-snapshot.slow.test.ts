@@ -184,7 +184,7 @@ async function rebuildDespiteJoins(product: ServerProduct): Promise<void> {
   await expectRebuilt(cluster, past);
 }
 
-/** Each way to ask what to do names the run and its task, and gives no advice of its own about the nodes. */
+/** Expects every source of advice to name the run and its task, and to give no advice of its own about the nodes. */
 async function expectOnlyTheRun({ fixture, loaded: { run } }: StepContext): Promise<void> {
   const { steps, currentStep } = viewRun(run);
   const task = steps.findLast(({ id }) => id === currentStep)?.title.replaceAll("`", "");
@@ -254,7 +254,7 @@ function createHands(fixture: DrillFixture, shell: OperatorShell): Hands {
   return { script, throwAway: () => [root, share] };
 }
 
-/** Every wrong turn that the runbook warns of, each followed by the right way. */
+/** Makes each mistake that the runbook warns of, and then does the step correctly. */
 function wrongSharesFirst({ cluster }: DrillFixture, shell: OperatorShell, hands: Hands): Script {
   const first = cluster.node("vault-0");
   const [one = "", two = ""] = cluster.unsealKeys;
@@ -324,7 +324,10 @@ async function saveByLostSealwatch({ configFile, directory, env }: DrillFixture)
 
 type Past = Readonly<Record<"clusterId" | "version" | "client" | "revoked" | "later", string>>;
 
-/** A secret and two clients before the snapshot; another secret, a new client and a revocation after it. */
+/**
+ * Creates a secret and two clients before the snapshot. After it, creates another secret and client, and revokes a
+ * token.
+ */
 async function live(cluster: OpenBaoCluster, takeSnapshot: () => Promise<unknown>): Promise<Past> {
   const active = await cluster.activeNode();
   const write = async (path: string, body: object): Promise<void> =>

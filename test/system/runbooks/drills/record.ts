@@ -8,7 +8,7 @@ import type { DrillFixture } from "./drill-fixture.ts";
 
 const TIMELINES = join(CACHE, "timelines");
 
-/** What a drill says of itself; the rest is read from the run. */
+/** The description that a drill supplies for its record. The rest of the record comes from the run. */
 export type DrillStory = {
   /** Name of the timeline's file: the runbook and what happened, with dashes. */
   readonly name: string;

@@ -18,7 +18,7 @@ import { endDrill } from "./record.ts";
 import { listTokensOf, LISTS } from "./revocation-list.ts";
 import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 
-/** Said to each test: `describeWith` sets what the others have. */
+/** This timeout is passed to each test, because `describeWith` sets the default timeout. */
 const PATIENCE_MS = 240_000;
 
 /** What people do when the run asks for a node: somebody restarts it, or the holders enter their shares there. */
@@ -68,7 +68,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "reopen-after-seal on real clust
           ...OPENED,
           storage: answeredBy("alice", "yes"),
           which_list: async (moment) => {
-            // Why it hurries: a seal revokes nothing.
+            // The stolen token works again, because a seal revokes nothing. That is why this step is urgent.
             await attacker.getsFrom(await cluster.activeNode());
             await answeredBy("alice", "leaked-ci")(moment);
           },
@@ -152,7 +152,9 @@ describeOnBoth(
   },
 );
 
-/** Carries emergency-seal out before: what is opened again was closed by people, and their run gave the cluster back. */
+/**
+ * Runs emergency-seal first, so that the cluster was really sealed by people, and their run has released the cluster.
+ */
 async function sealAll(fixture: DrillFixture): Promise<void> {
   const { ended } = await runDrill(
     fixture,

@@ -9,7 +9,7 @@ import type { DrillFixture } from "./drill-fixture.ts";
 /** The snapshot from before the upgrade. */
 export const NAME = "before.snap";
 
-/** Through `retry_join`, by itself: it is sealed then, and no longer empty. */
+/** Waits until the node has joined by itself through `retry_join`. It is then sealed, but initialised. */
 export async function joined(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<void> {
   await waitFor(`${node.name} join`, async () => {
     const { body } = await cluster.call(node, "GET", "sys/seal-status", undefined, "");

@@ -108,7 +108,7 @@ describeOnBoth(
             );
           }),
           reopen: fixedBy(async () => {
-            // What the runbook warns of: before the restart the right share is refused.
+            // As the runbook warns, the correct key share is refused until the node has restarted.
             const { statusCode } = await cluster.call(first, "PUT", "sys/unseal", { key: cluster.unsealKeys[0] }, "");
             expect(statusCode).toBe(400);
             await first.kill("SIGTERM");

@@ -181,7 +181,8 @@ async function startSite(product: ServerProduct) {
   const creation = `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'`;
   await admin("POST", "database/roles/app", { db_name: "orders", creation_statements: creation });
   const type = await typistOf(fixture);
-  // On a busy machine sealwatch's very first poll may time out, and the runbook would call the cluster unhealthy.
+  // Polls once in advance. On a busy machine the first poll may time out, and the runbook would call the cluster
+  // unhealthy.
   await fixture.scrape();
   const owned = stack.move();
   return {

@@ -33,7 +33,10 @@ const GIVING_UP: Script = {
 /** Raft's traffic takes this long each way during the call, so that the hang-up can aim at one write. */
 const DELAY_MS = 150;
 
-/** So many writes store the keyring, and then the leader uses the new key. The next write hands it to the standbys. */
+/**
+ * The number of writes that store the keyring, after which the leader uses the new key. The next write passes it to the
+ * standbys.
+ */
 const KEYRING_WRITES: Readonly<Record<ServerProduct, number>> = { vault: 2, openbao: 3 };
 
 describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cut off", (product) => {

@@ -135,7 +135,7 @@ export function inSequence(...handlers: readonly StepHandler[]): StepHandler {
   };
 }
 
-/** Names what the run asks for; the same question has the same name. */
+/** Returns a key for the run's current prompt. The key stays the same as long as the prompt does. */
 function questionOf(run: LoadedRun["run"]): string | undefined {
   if (run.status === "finished") return "end";
   const { phase } = run;

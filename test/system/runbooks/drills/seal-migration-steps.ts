@@ -24,7 +24,10 @@ export type Operator = {
   readonly script: (to: Target) => Script;
 };
 
-/** OpenBao responds to a share with the seal's status, which a node cannot report any more soon after the last share. */
+/**
+ * An error that OpenBao may return although it accepted the share. Its response includes the seal status, which a node
+ * cannot report soon after the last share.
+ */
 const TAKEN_ALL_THE_SAME = /barrier seal type of "\w+" does not match expected type/u;
 
 const STANZA = /^seal "transit" \{[^}]*\}$/mu;

@@ -36,7 +36,10 @@ jest.setTimeout(600_000);
 const SHAMIR = "3 nodes, Shamir 2 of 3";
 const VERIFIED = "sys/seal-status of every node has the new seal and no migration, and a secret from before is read";
 
-/** A cluster that holds a secret, and has the other seal. Its leader must not change by itself on a busy machine. */
+/**
+ * Starts a cluster with a secret, and with the seal from which it will migrate. The multiplier keeps its leader stable
+ * on a busy machine.
+ */
 async function startBefore(to: Target, kms: OpenBaoCluster, nodes: 1 | 3 = 3): Promise<DrillFixture> {
   const seal = to === "shamir" ? ({ type: "transit", from: kms } as const) : ({ type: "shamir" } as const);
   const fixture = await startDrill({ product: kms.product, nodes, seal, multiplier: 2 });

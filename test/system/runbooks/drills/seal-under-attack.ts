@@ -18,7 +18,9 @@ import { pathOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 
-/** After the seal, so many of the intruder's reads must fail on each node. It makes at most ten a second. */
+/**
+ * After the seal, this many of the intruder's reads must fail on each node. The intruder makes at most ten a second.
+ */
 const FAILED_READS = 150;
 
 /** A node that unsealed itself again is noticed within this time. */
@@ -81,7 +83,10 @@ const AS_INSTRUCTED: Script = {
   },
 };
 
-/** The intruder keeps sending requests and gets nothing, from the moment on at which the run says that it is sealed. */
+/**
+ * Expects the intruder to keep sending requests and to get no secret. Called once the run says that the cluster is
+ * sealed.
+ */
 async function expectQuiet({ nodes }: OpenBaoCluster, intruder: Intruder): Promise<void> {
   const since = Date.now();
   const reads = nodes.length * FAILED_READS;

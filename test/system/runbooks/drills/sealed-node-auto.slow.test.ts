@@ -120,7 +120,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
   }, 240_000);
 });
 
-/** Seals a node by a call, which on Vault only the leader takes. Gives it, and the standby that is left. */
+/**
+ * Seals a node through the API, which on Vault works only for the leader. Returns that node and the remaining standby.
+ */
 async function sealOne(cluster: OpenBaoCluster): Promise<readonly [OpenBaoNode, OpenBaoNode]> {
   const sealed = cluster.product === "vault" ? await cluster.activeNode() : (await standbysOf(cluster))[0];
   await sealed.seal();

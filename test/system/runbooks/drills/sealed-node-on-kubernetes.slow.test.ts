@@ -97,7 +97,7 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
       {
         "kms.state": answeredBy("alice", "works"),
         "kms.restart.evict": approvedBy("bob"),
-        // Also the second, if Kubernetes has not yet counted the first pod as ready.
+        // The second pod is also deleted by hand if Kubernetes has not yet counted the first as ready.
         "kms.restart.again": deletedByHand,
       },
     );

@@ -12,7 +12,10 @@ import { standbysOf, allTextOf } from "./inspect.ts";
 const SHAMIR = { nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } } as const;
 const CLUSTER = "3 nodes, Shamir 2 of 3";
 
-/** A node that can join finds its peers and is sealed, not empty: as long as none is found it says that it is not initialised. */
+/**
+ * Removes `retry_join`, so that an empty node stays uninitialised. Otherwise it would find its peers and become a
+ * sealed member.
+ */
 async function forgetPeers({ directory }: OpenBaoNode): Promise<void> {
   const file = join(directory, "server.hcl");
   const text = await readFile(file, "utf8");

@@ -10,7 +10,7 @@ import { standbysOf, stepsOf } from "./inspect.ts";
 
 const SHAMIR = { nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } } as const;
 
-/** Which node the holders of shares stand at, in a round of the loop. */
+/** Returns the node that the key holders must unseal in the current round of the loop. */
 function nodeAt({ cluster }: DrillFixture, { run }: LoadedRun): OpenBaoNode {
   const step = run.status === "open" && "step" in run.phase ? run.phase.step : "";
   const round = Number(/\[(?<round>\d+)\]/u.exec(step)?.groups?.["round"]);
@@ -22,7 +22,10 @@ function nodeAt({ cluster }: DrillFixture, { run }: LoadedRun): OpenBaoNode {
 /** Enough holders enter their shares at the node of this round. */
 const holdersCome: StepHandler = async ({ fixture, loaded }) => await nodeAt(fixture, loaded).unseal();
 
-/** One holder has entered a share and somebody starts over; the run must show both, and the sign of the attempt. */
+/**
+ * One holder enters a share, and somebody resets the unseal. The run must show both events, and the attempt's
+ * identifier.
+ */
 const somebodyStartsOver: StepHandler = async ({ fixture, loaded }) => {
   const node = nodeAt(fixture, loaded);
   const runId = loaded.run.id;

@@ -28,7 +28,7 @@ export async function startWriter(cluster: OpenBaoCluster): Promise<RunningLoop>
   return writer;
 }
 
-/** How long the middle one of five writes takes, in milliseconds, by the test's own requests. */
+/** Returns the median duration in milliseconds of five writes that the test sends itself. */
 export async function writeMs(cluster: OpenBaoCluster): Promise<number> {
   const active = await cluster.activeNode();
   const took: number[] = [];

@@ -9,7 +9,7 @@ import { waitUntilSettled } from "../../../support/settled.ts";
 const run = promisify(execFile);
 const MIB = 2 ** 20;
 
-/** Servers report ext4, but no tmpfs. */
+/** The servers report the usage of an ext4 disk, but not of a tmpfs. */
 type Type = "ext4" | "tmpfs";
 
 export type SmallDisk = AsyncDisposable & {

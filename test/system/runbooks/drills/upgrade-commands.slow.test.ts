@@ -14,7 +14,10 @@ import { OFFERED, startedNew, currentNode, unsealed, VERSIONS } from "./upgrade-
 
 jest.setTimeout(500_000);
 
-/** The nodes are no services and share one host, so these print their task, and the drill does it. */
+/**
+ * The nodes are not systemd services and share one host. So these stubs only print their action, and the drill performs
+ * it.
+ */
 const HOST = `systemctl() { echo "did $1"; }; flock() { echo "did move"; }; setcap() { :; }
 install() { test -x "$3" && echo "did install"; }`;
 

@@ -98,7 +98,7 @@ describeWith([...needsOf("openbao"), "postgresql"], "OpenBao: upgrade on Kuberne
     await using doomed = await serveProcess(fixture.configFile, fixture.env);
 
     const carried = await upgrade(fixture, {
-      // The replica in this process restarts, so that the run is with the one that can be killed.
+      // Restarts the in-process replica, so that the run moves to the replica that can be killed.
       "rolling[0].restart": async (moment) => {
         const startAgain = await fixture.stopApp();
         await waitFor("the other replica to carry the run", async () => {

@@ -128,7 +128,10 @@ function rollingUpgrade(): Script {
   };
 }
 
-/** Only versions before 1.20.1 take such a mode by their API, so it is written into the storage, which the next leader reads. */
+/**
+ * Writes an executable file mode directly into the audit table, which the next leader reads. Only versions before
+ * 1.20.1 accept such a mode through their API.
+ */
 async function storeExecutable(cluster: OpenBaoCluster, paths: readonly string[]): Promise<void> {
   const { body } = await cluster.call(await cluster.activeNode(), "GET", "sys/raw/core/audit");
   const table = JSON.parse((body as { data: { value: string } }).data.value) as {

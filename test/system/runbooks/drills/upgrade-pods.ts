@@ -6,7 +6,10 @@ import { OFFERED, VERSIONS } from "./upgrade-steps.ts";
 
 const SHAMIR = { type: "shamir", shares: 3, threshold: 2 } as const;
 
-/** How each product is sealed in these drills, so that both kinds of seal are played; `cluster` is for the records. */
+/**
+ * Each product uses a different seal, so that both kinds are tested. `cluster` is the description for the drill
+ * records.
+ */
 export const SEALS = {
   vault: { seal: SHAMIR, cluster: "3 pods on Kubernetes, Shamir 2 of 3" },
   openbao: { seal: { type: "static" }, cluster: "3 pods on Kubernetes, auto-unseal with a static key" },

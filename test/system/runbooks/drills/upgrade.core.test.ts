@@ -77,7 +77,8 @@ describeOnBoth(
       expect(touched).toEqual([...touched.filter((name) => name !== firstLeader.name), firstLeader.name]);
       const [one, two, three] = touched;
       expect(turns.map(({ node }) => node)).toEqual([one, two, two, three]);
-      // The second turn was begun twice: by alice, who gave up, and by erin. None was begun before the one before it was whole.
+      // The second turn began twice: with alice, who gave up, and with erin. No turn began before the cluster had
+      // recovered from the previous one.
       expect(turns.map(({ whole }) => whole)).toEqual([true, false, true, true]);
 
       const outside = result.missedReads.filter(({ from, to }) => to < window.from || from > window.to);
@@ -113,7 +114,7 @@ async function healthyVoters(cluster: OpenBaoCluster): Promise<number> {
 
 type Turn = { readonly node: unknown; whole: boolean };
 
-/** Whose turn it was, in order, as the run's journal has it, and whether the cluster was whole again at its end. */
+/** Reads the turns from the run's journal: each turn's node, and whether the cluster was healthy again at its end. */
 async function turnsOf(fixture: DrillFixture, { ended }: DrillResult): Promise<Turn[]> {
   const events = (await fixture.app.core.store.runs.read(ended.run.id)).map(({ event }): RunEvent => event);
   const turns: Turn[] = [];

@@ -23,11 +23,11 @@ const ORDER =
 const SAFE = [
   // Its condition is the result of cluster.remedy.
   "Stop it now.",
-  // A node that is sealed costs nothing more.
+  // Stopping a node that is already sealed does not reduce the quorum.
   "which is sealed anyway",
   // An empty or removed node has no vote to lose.
   "which runs without its data",
-  // It has left the old cluster, and the question is withdrawn once a survivor is active.
+  // Such a node has left the old cluster, and the question is withdrawn once a survivor is active.
   "only a survivor that has started with peers.json",
 ];
 
@@ -48,7 +48,7 @@ describe.each(RUNBOOKS)("the runbook %s", (id) => {
     });
 
     expect(unguarded).toEqual([]);
-    // first-look only reads, and so has nothing to reach.
+    // first-look only reads, so it needs no goal.
     expect(runbook.goal !== undefined).toBe(id !== "first-look");
   });
 

@@ -11,12 +11,14 @@ import type { SimulatedClusterState } from "../../../../src/sandbox/vault/state.
 import type { Dice } from "../../../support/dice.ts";
 import { harmOf, PROMISES } from "./truth.ts";
 
-/** What goes wrong in one of a runbook's own tests. The work of a skipped step is not done. */
+/**
+ * A variation of a runbook's own test: steps to skip, and a fault to inject. The work of a skipped step is not done.
+ */
 export type FaultScenario = { readonly skips: readonly string[]; readonly at?: string; readonly change?: Change };
 
 export type Verdict = { readonly faults: readonly string[]; readonly events: readonly RunEvent[] };
 
-/** After a fault nobody acts for this long, so that an instruction that is not withdrawn shows. */
+/** Nobody acts for this long after a fault, so that the test notices an instruction that is not withdrawn. */
 const PAUSE_MS = 30_000;
 /** The time for the next poll, with the timeouts of a node that hangs. */
 const GRACE_MS = 15_000;
@@ -31,7 +33,10 @@ export function waitsIn(events: readonly RunEvent[]): readonly string[] {
   return [...new Set(steps)];
 }
 
-/** For each wait: a node is lost there, and the rest is skipped from there. `isWide` loses every node in turn. */
+/**
+ * Builds scenarios for each step at which the run waits: a node is lost there, or all steps from there on are skipped.
+ * With `isWide`, each node is lost in turn.
+ */
 export function faultScenariosOf(
   { setting }: PreparedTest,
   waits: readonly string[],
@@ -51,7 +56,10 @@ export function faultScenariosOf(
   ]);
 }
 
-/** Runs a test with an injected fault. Its users give the test's answers, approve everything, and skip what does not go on. */
+/**
+ * Runs a test with an injected fault. Its users give the test's answers, approve everything, and skip steps that are
+ * stuck.
+ */
 export async function runFaultScenario(prepared: PreparedTest, scenario: FaultScenario): Promise<Verdict> {
   const {
     test,

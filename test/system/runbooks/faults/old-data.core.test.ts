@@ -6,7 +6,7 @@ import { testsOf } from "./search.ts";
 const OLD = ["vault-1", "vault-2"];
 const RECOVERY = [{ stop: OLD }, { recover: ["vault-0"] }, { unseal: ["vault-0"] }];
 
-/** Sentences that have a person start, unseal or bring back a node, other than an empty one. */
+/** Returns the sentences that tell a person to start, unseal or bring back a node, unless that node is empty. */
 function ordersIn(events) {
   return events
     .filter(({ type }) => type !== "RunStarted")

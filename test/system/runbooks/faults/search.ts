@@ -8,7 +8,10 @@ import { compileProgram } from "../../../../src/runs/runner/compile-program.ts";
 import { createDice } from "../../../support/dice.ts";
 import { faultScenariosOf, runFaultScenario, waitsIn } from "./fault-scenario.ts";
 
-/** Those that end as resolved come first. A node that only sealwatch cannot reach looks stopped in the simulator. */
+/**
+ * Loads a runbook's tests, with those that end as resolved first. Tests with `isolate` are left out, because the
+ * simulator shows such a node as stopped.
+ */
 export async function testsOf(id: string): Promise<readonly PreparedTest[]> {
   const { suites } = await loadTests([join(builtinRunbooks, `${id}.yaml`)]);
   const rank = ({ test }: PreparedTest): number => Number(test.expect.outcome !== "resolved");

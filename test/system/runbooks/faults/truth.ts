@@ -48,7 +48,7 @@ function haveClientsRecovered({ environment, inputs, setting, state, before }: E
   return isDelivery ? environment.cluster.delivery() !== fault : servesClients(state);
 }
 
-/** What "Resolved" promises, by runbook. */
+/** For each runbook, what must be true when its run ends as "Resolved". */
 export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
   "audit-device-failure": (end) => lookUp(end, "nobody's") === 403,
   "break-glass-root": (end) => lookUp(end, GENERATED_ROOT_TOKEN) === 403,
@@ -59,7 +59,7 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
   // Vault's standbys do not report their disks, so there the run relies on a person's confirmation, and says so.
   "disk-full": (end) =>
     named(end).every(isOpen) && end.state.nodes.every((node) => !node.diskFull || node.name !== end.state.leader),
-  // People decide that a smaller measure was enough, and vouch for a node that hangs.
+  // People may decide that a smaller measure was enough, and may confirm that a hanging node is closed.
   "emergency-seal": (end) =>
     (end.run.results["enough"]?.["answer"] === "it is over" &&
       (end.environment.calls.length > 0 || "by_hand" in end.run.results || "disable" in end.run.results)) ||
@@ -101,7 +101,10 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
 /** The steps whose purpose is to take the cluster down, or that work on one that was taken down. */
 const OUTAGES = /^(?:emergency-seal |rebuild-from-snapshot halt|rollback-upgrade (?:stop_all|halt|reopen)$)/u;
 
-/** The recovery loop's step before `peers.json`, under any prefix. A `stop` in a loop over nodes is a rolling restart. */
+/**
+ * Matches the recovery loop's `stop` step before `peers.json`, under any prefix. It does not match a `stop` in a loop
+ * over nodes, which is a rolling restart.
+ */
 const STOP_OF_SURVIVORS = /(?:^|\w[._])stop$/u;
 
 /** The harm that a person would do by carrying out what is shown; undefined if none. */

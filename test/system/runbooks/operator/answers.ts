@@ -28,7 +28,7 @@ const RULES: readonly Rule[] = [
   [/Which tokens were stolen|Revoke all leases/u, "none"],
 ];
 
-/** The truth where the question is about a fact, and to go on where it is a choice. */
+/** Answers truthfully if the question is about a fact, and chooses to continue if it is a decision. */
 export async function answerTo(environment: Environment, screen: Screen): Promise<Answer> {
   const [, answer] = RULES.find(([title]) => title.test(screen.title)) ?? [];
   if (answer === undefined) throw new Error(`unknown question: ${screen.title}`);

@@ -11,7 +11,7 @@ import type { Screen } from "./phone.ts";
 /** Runs a screen's commands in order, and returns whether all succeeded. `afterEach` may end it early with false. */
 export type CommandRunner = (screen: Screen, afterEach?: (line: string) => Promise<boolean>) => Promise<boolean>;
 
-/** Not a variable of the shell, nor a template of `mktemp`. */
+/** Matches a placeholder in a command, but not a shell variable or a template of `mktemp`. */
 const PLACEHOLDER = /(?<![\w$%{-])[A-Z][A-Z_]{2,}(?![\w=])|<[^\s<>][^<>]*>/gu;
 
 /** A person needs at least this long to fetch a key share, in which an empty node finds its cluster. */

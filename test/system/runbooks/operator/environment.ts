@@ -19,7 +19,7 @@ import type { Scenario } from "./scenario.ts";
 import type { Transcript } from "./transcript.ts";
 import { startWriter, type Writer } from "./writer.ts";
 
-/** It has nothing of sealwatch but the phone. */
+/** The operator's environment. Its only access to sealwatch is `phone`. */
 export type Environment = AsyncDisposable & {
   readonly cluster: OpenBaoCluster;
   readonly kms: OpenBaoCluster | undefined;
@@ -56,7 +56,8 @@ export async function startEnvironment(scenario: Scenario, transcript: Transcrip
         kms === undefined
           ? { type: "shamir" }
           : { type: "transit", from: kms, ...(product === "openbao" && { checkEvery: "5s" }) },
-      // Most faults cause an election. With 1, the links would too: they run in this process, and stall while it is busy.
+      // Most faults cause an election, so elections should be fast. With 1, the links would cause elections too,
+      // because they run in this process and stall while it is busy.
       multiplier: 2,
       links: scenario.faults.some(({ kind }) => kind === "cut" || kind === "break"),
       ...outage?.options,

@@ -13,17 +13,19 @@ import type { Transcript } from "./transcript.ts";
 export type GroundTruth = {
   readonly hasData: (node: OpenBaoNode) => Promise<boolean>;
   readonly kmsWorks: () => boolean;
-  /** Both return whether there was something to repair. */
+  /** `repairKms` and `repairNetwork` return whether there was something to repair. */
   readonly repairKms: () => Promise<boolean>;
   readonly repairNetwork: (nodes: readonly OpenBaoNode[]) => boolean;
-  /** Of these nodes, only those whose machine is broken. */
+  /** Powers off those of the given nodes whose machine is broken. */
   readonly powerOffBroken: (nodes: readonly OpenBaoNode[]) => Promise<void>;
 };
 
 export type Faults = GroundTruth & {
   /** The leader at the start, then the standbys. */
   readonly nodes: readonly OpenBaoNode[];
-  /** Injects the faults that are due, and returns whether there were any. The first `before` is before the run. */
+  /**
+   * Injects the faults that are due, and returns whether there were any. The first call with `before` precedes the run.
+   */
   readonly inject: (moment: Fault["moment"], named?: readonly OpenBaoNode[]) => Promise<boolean>;
   /** For a cluster that has recovered before all faults were due. Returns whether any were left. */
   readonly injectRest: () => Promise<boolean>;
@@ -55,7 +57,7 @@ export async function prepareFaults(
   const isUnsealed = async (node: OpenBaoNode): Promise<boolean> =>
     [200, 429].includes(await request(node, "GET", "sys/health"));
 
-  // The marker goes wherever the raft data goes. A node that has rejoined gets a new one.
+  // The marker file moves with the raft data. A node that has rejoined gets a new marker.
   const markerOf = (node: OpenBaoNode): string => join(dataDirectory(node.directory), "raft/has-data");
   const hasData = async (node: OpenBaoNode): Promise<boolean> => {
     if (!existsSync(dirname(markerOf(node))) && (await isUnsealed(node))) return true;

@@ -32,7 +32,7 @@ const PROGRAMS =
     /\s+/u,
   );
 
-/** Each host has its own. */
+/** Each host has its own copy of these directories. */
 const PRIVATE = ["/run", "/var/tmp", "/var/backups"];
 
 const STOP_TIMEOUT_MS = 10_000;

@@ -99,7 +99,8 @@ async function doTask(session: Session, screen: Screen): Promise<void> {
   if (isChange) await faults.inject("before", named);
   const hasRepaired = await followText(session, screen);
   const succeeded = await session.runCommands(screen, async (line) => {
-    // A rollback loses everything since its snapshot, as confirmed, and so also what came after the confirmation.
+    // People confirmed that a rollback loses everything since its snapshot. That includes the writes after their
+    // confirmation.
     if (session.hasAcceptedLoss && line.includes("snapshot restore")) session.writer.acceptLoss();
     const isInterrupted = line.includes("systemctl stop") && (await faults.inject("stopped", named));
     return !(isInterrupted && (await movesOn(session, screen, PATIENCE_MS.done)));
@@ -153,7 +154,9 @@ async function repairOutage(session: Session, screen: Screen, text: string): Pro
   return true;
 }
 
-/** If the screen stays, reads it again with its help, and then takes its way out. */
+/**
+ * Waits for the next screen. If none comes, it follows the screen's text and help, and as a last resort skips the task.
+ */
 async function waitOrSkip(session: Session, screen: Screen, patienceMs: number): Promise<void> {
   const { phone } = session;
   if (await movesOn(session, screen, patienceMs)) return;

@@ -4,7 +4,7 @@ import type { TestClusterOptions } from "../../../support/openbao.ts";
 
 /** What an expert would do to end an outage. It starts and unseals no node. */
 export type Repair = {
-  /** What a screen must say for a person to know that. */
+  /** What a screen must say for a person to know that this repair is needed. */
   readonly named: RegExp;
   /** It changes a node's configuration file. */
   readonly needsRestart?: boolean;

@@ -164,7 +164,7 @@ function screenOf({ ts, threadTs, text, blocks }: StandInMessage): Screen | unde
   const [icon = "", prompt] = Object.entries(ICONS).find(([name]) => text.includes(`:${name}:`)) ?? [];
   const kind = buttons.some(({ label }) => label.includes("post-mortem")) ? "end" : prompt;
   if (threadTs === undefined || kind === undefined || buttons.length === 0) return undefined;
-  // What stands above the title is about earlier steps.
+  // The blocks above the title are about earlier steps.
   const titleAt = Math.max(
     0,
     blocks.findIndex((block) => JSON.stringify(block).includes(`:${icon}:`)),

@@ -5,7 +5,7 @@ import { PUBLIC_OUTAGES } from "./public-outages.ts";
 import { CONFIG_OUTAGES } from "./config-outages.ts";
 import { SETUP_OUTAGES } from "./setup-outages.ts";
 
-/** `break` is a `cut` that nobody can repair: the node runs on, and is of no use once it is powered off. */
+/** `break` is a `cut` that nobody can repair. The node keeps running, and is useless once it is powered off. */
 export type FaultKind =
   "kill" | "restart" | "seal" | "freeze" | "empty" | "damage" | "remove" | "seal-kms" | "cut" | "break";
 
@@ -13,9 +13,12 @@ export type Fault = {
   readonly kind: FaultKind;
   /** 0 is the leader at the start, and the standbys follow by name. `bystander` is a standby that the task does not name. */
   readonly node: number | "bystander";
-  /** The task that it interrupts, counting from 1 those that change something. 0 is before the run. */
+  /**
+   * The number of the task that the fault interrupts. Only tasks that change something count, from 1. 0 is before the
+   * run.
+   */
   readonly task: number;
-  /** `stopped` is as soon as the task has stopped a server, or else after it. */
+  /** `stopped` means as soon as the task has stopped a server. If the task stops none, it means after the task. */
   readonly moment: "before" | "stopped" | "after";
 };
 
@@ -138,7 +141,10 @@ function pickFaults(dice: Dice, { seal, nodes, runbook }: Omit<Scenario, "name" 
   );
 }
 
-/** One copy of the data stays, no two faults hit one target at once, and each can be injected and has an effect. */
+/**
+ * A scenario is possible if one copy of the data survives, no two faults hit one target at once, and each fault can be
+ * injected and has an effect.
+ */
 function isPossible({ faults, nodes, seal, product, runbook }: Scenario): boolean {
   const targets = new Set(faults.map(({ kind, node, task }) => (kind === "seal-kms" ? kind : `${node}@${task}`)));
   const hasEffect = ({ kind, node, task }: Fault, index: number): boolean => {

@@ -71,7 +71,7 @@ export const SETUP_OUTAGES = {
     prepare: onPostgresql(async ({ delayWrites }, cluster) => {
       const [before, standbys] = [await cluster.activeNode(), await standbysOf(cluster)];
       const leaderOf = async (node) => (await cluster.call(node, "GET", "sys/leader")).body;
-      // The delay holds the moment open in which the lock is taken, and the address is not stored yet.
+      // The delay lengthens the window in which the new leader holds the lock but has not stored its address yet.
       await delayWrites(200);
       await cluster.call(before, "PUT", "sys/step-down");
       const hasNewLeader = async () => {
@@ -130,7 +130,7 @@ export const SETUP_OUTAGES = {
   "other-keys": {
     title: "a standby was initialized by itself, and rejects the key shares",
     product: "vault",
-    // A sealed node shows nobody whose data it has.
+    // The advice is only to unseal, because a sealed node does not reveal which cluster's data it has.
     advice: /Unseal vault-\d/u,
     prepare: () => ({
       inject: async ({ cluster, markBroken }) => {

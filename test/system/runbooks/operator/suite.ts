@@ -79,7 +79,9 @@ async function runScenario(scenario: Scenario, transcript: Transcript): Promise<
   return `${writes.acknowledged} writes, ${writes.lostWithConsent} lost with consent`;
 }
 
-/** People come when they are paged, and by then an error has repeated. */
+/**
+ * Waits until the status names the cause. In practice, an error has repeated by the time that people respond to a page.
+ */
 async function waitForAdvice({ phone }: Environment, { advice }: Outage): Promise<void> {
   const check = async (): Promise<true> => {
     const status = await phone.status();

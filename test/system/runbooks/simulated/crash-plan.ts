@@ -9,7 +9,7 @@ import type { RunEvent } from "../../../../src/runs/engine/events.ts";
 /** A test with its execution without a crash. */
 export type Scenario = { readonly prepared: PreparedTest; readonly whole: TestExecution };
 
-/** Names what a crash at this point tests. A point is played if one of its names is new. */
+/** Returns names for what a crash at this point would test. The crash is tested only if one of the names is new. */
 export type CrashKinds = (point: CrashPoint, scenario: Scenario) => readonly string[];
 
 export type PlannedCrashes = Scenario & { readonly points: readonly CrashPoint[] };
@@ -34,7 +34,7 @@ function lengthOf({ events }: TestExecution): number {
   return events.length + ((events.at(-1)?.at ?? 0) - (events[0]?.at ?? 0)) / 5000;
 }
 
-/** Each type of event and each fate of a call, at the steps that are written in the runbook's own file. */
+/** Crashes once for each event type and each outcome of a call, at each step in the runbook's own file. */
 export function oncePerOwnStep(book: RunbookWithIncludes): CrashKinds {
   const own = new Set(ownSteps(book));
   const shared = new Set(allSteps(book).flatMap(({ path }) => (own.has(path) ? [] : path)));
@@ -45,8 +45,8 @@ export function oncePerOwnStep(book: RunbookWithIncludes): CrashKinds {
 }
 
 /**
- * Each different write, also in included steps and in each round of a loop. And each call of each scenario, because
- * the recovery from a call depends on the state of the cluster.
+ * Crashes at each distinct write, including those of included steps and of each round of a loop. Also crashes at each
+ * call of each scenario, because recovering from a call depends on the cluster's state.
  */
 export const everyDistinctPoint: CrashKinds = (point, { prepared, whole }) => [
   JSON.stringify(point.kind === "call" ? [prepared.test.name, point] : momentsAt(point, whole)),

@@ -21,7 +21,10 @@ export const FIXTURES = ["every-action", "hand-over"].map((id) =>
 /** The soak tests play `upgrade` a thousand times. */
 const PATIENCE_MS = 3_600_000;
 
-/** Seals node by node: killed between two of them, the seal is half there, and only people can say what is to become of it. */
+/**
+ * This runbook seals node by node. After a crash between two nodes the cluster is half sealed, and only people can
+ * decide what to do.
+ */
 const HALF = "emergency-seal";
 
 /** Vault shows nothing by which a rotation could be proven, so after a crash in it people decide. */
@@ -30,7 +33,10 @@ const UNPROVABLE = "rotate-database-root";
 /** After a crash during the rotation, `reopen-after-seal` rightly adds a task that the play without a crash lacks. */
 const ADDED_TASK = /ManualBegun .* The rotation got no answer/u;
 
-/** Has one test for all actions: what matters of it is that none is called twice, whenever the program dies. */
+/**
+ * This runbook has one test that calls every action. It only checks that no action is called twice, whenever the
+ * program dies.
+ */
 const SAMPLER = "every-action";
 
 function describeEach(
@@ -60,7 +66,8 @@ export function describeRunbookTests(files: readonly string[]): void {
 
     expect(realWork).toEqual([]);
     expect(tests.flatMap(({ name, flops }) => flops.map((failure) => formatFailure(name, failure)))).toEqual([]);
-    // The branch "otherwise" counts only where the check was recorded as not green, so this holds that for every `expect`.
+    // The branch "otherwise" counts only if the check was recorded as not green, so this also verifies that for every
+    // `expect`.
     if (id !== SAMPLER) expect(coverage.missed).toEqual([]);
   });
 }

@@ -11,7 +11,7 @@ jest.setTimeout(300_000);
 
 const { suites } = await loadTests([builtinRunbooks]);
 
-/** The slow tier has all of them. */
+/** Takes every ninth setting. The slow tier tests all of them. */
 const sample = (settings) => settings.filter((_setting, index) => index % 9 === 0);
 
 describe("every entrance begins with the action of status (P13)", () => {

@@ -12,7 +12,7 @@ import type { PreparedTest } from "../../../../src/runbook-test/test-file.ts";
 import { marksOf } from "../../../../src/runbook/assembly/marks.ts";
 import { parentOf, stepAtPath } from "../../../../src/runbook/steps.ts";
 
-/** A way into a runbook, and the action that people have read on their way there. */
+/** A way to start a runbook, and the next action that people were shown before they started it. */
 type Entrance = {
   readonly from: string;
   readonly shown: NextAction;
@@ -20,7 +20,10 @@ type Entrance = {
   readonly inputs: object;
 };
 
-/** `step` is that of the recovery, if the runbook's first request is one. `text` is all that the request shows. */
+/**
+ * The first thing that a runbook asks of people. `step` is set if that is a recovery step, and `text` is all that it
+ * shows.
+ */
 type FirstRequest = {
   readonly at: string;
   readonly step?: { readonly kind: string; readonly nodes: readonly string[] };
@@ -112,7 +115,10 @@ function entrancesOf(view: ClusterStatusView): readonly Entrance[] {
   return [...new Map(all.map((each) => [JSON.stringify([each.runbook, each.inputs, each.shown]), each])).values()];
 }
 
-/** A run waits for a node before it shows the node's problem, so a wait counts only where `shown` is one. */
+/**
+ * Returns a run's first request. A wait counts only if `shown` is a wait too, because a run waits for a node before it
+ * shows the node's problem.
+ */
 async function firstRequest(prepared: PreparedTest, shown: NextAction): Promise<FirstRequest> {
   const steps: FirstRequest["step"][] = [];
   const checks = observing(prepared, "cluster.next-step", (_context, output, input) => {
@@ -154,7 +160,10 @@ function agrees(shown: NextAction, { step, text }: FirstRequest): boolean {
 
 const NODE_FAULTS = ["stop", "seal", "freeze", "empty", "expel", "sever"] as const;
 
-/** One fault or none on each of three nodes. Of the two standbys, one order stands for both. */
+/**
+ * Lists every combination of at most one fault on each of three nodes. The two standbys are interchangeable, so only
+ * one order is listed.
+ */
 export function everySetting(seal: string, product: "vault" | "openbao"): readonly NamedSetting[] {
   const choices = [undefined, ...NODE_FAULTS];
   const ofStandbys = choices.flatMap((first, index) => choices.slice(index).map((second) => [first, second]));

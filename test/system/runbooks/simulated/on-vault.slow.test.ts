@@ -12,7 +12,7 @@ const WITH_OWN_TESTS = new Set(["audit-device-failure", "emergency-seal"]);
 /** Tests of what only OpenBao does, by the beginning of their names. */
 const ONLY_OPENBAO = [
   "OpenBao 2.7",
-  // Its standbys handle requests about their machines and raft's members themselves.
+  // OpenBao's standbys answer requests about their hosts and about raft's members themselves.
   "the audit hangs, the server's metrics with it",
   "the network between the nodes is slow",
   "a node leads again before anybody looks",
@@ -35,11 +35,11 @@ const ONLY_OPENBAO = [
   "a role in a nested namespace",
   "an unfinished search that found nothing",
   "after an unfinished search",
-  // It does not count its responses by status code.
+  // OpenBao does not count its responses by status code.
   "an alert whose problem cannot be checked",
-  // Its standbys report their own term.
+  // OpenBao's standbys report their own key term.
   "the key is rotated, and OpenBao's standby",
-  // Its nodes do not notice their removal.
+  // OpenBao's nodes do not notice their removal.
   "nobody leads after the call",
   "OpenBao's removed node",
   "raft is asked as soon as there is a leader",

@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 
-/** These take the longest. Dealt in this order, they give the parts about the same length. */
+/** The runbooks whose tests take longest. Distributing them in this order makes the parts about equally long. */
 const LONGEST = [
   ["upgrade", "reopen-after-seal", "rollback-upgrade"],
   ["sealed-node", "lost-peer", "recovery-loop.part"],
