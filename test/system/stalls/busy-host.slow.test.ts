@@ -17,7 +17,7 @@ import { throttle } from "./throttle.ts";
 
 jest.setTimeout(600_000);
 
-/** Once every subsystem runs. */
+/** The number of scrapes to make once every subsystem is running. */
 const SCRAPES = 4;
 
 type Probe = {

@@ -18,7 +18,7 @@ import { temporaryDirectory, type TemporaryDirectory } from "../../support/tempo
 
 const LIMIT_MS = 1000;
 
-/** Longer than every limit of the call. */
+/** Blocks the event loop for longer than every time limit of the call. */
 function stall(): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LIMIT_MS + 50);
 }

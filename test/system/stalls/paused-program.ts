@@ -19,10 +19,10 @@ import { PAUSE_MS, startPauser, type Pauser } from "./pauser.ts";
 /** Prometheus' default timeout, which leaves room for two pauses in a scrape. */
 const SCRAPE_MS = 10_000;
 
-/** About as many as a poll of three nodes has. */
+/** About the number of connections and data chunks in one poll of three nodes. */
 const MOST_PIECES = 40;
 
-/** True of any test cluster that is old enough, paused or not. */
+/** This problem is ignored, because any test cluster with an old enough version has it, paused or not. */
 const UPKEEP = "unfixed-version";
 
 type Site = Installation<Cluster>;
@@ -56,7 +56,7 @@ export async function expectNoBlame(product: ServerProduct, pauses: number): Pro
     status: ofStatus.paused.map(() => ({
       condition: "Healthy",
       problems: [],
-      // A product does not report everything.
+      // Some facts are unknown even without a pause, because the product does not report them.
       unknown: ofStatus.unpaused.unknown,
       contacts: ["answers", "answers", "answers"],
     })),
@@ -81,7 +81,7 @@ async function pauseServe({ directory, configFile: file, env }: Site, pauser: Pa
   for (let done = 1; done <= pauses; done++) {
     const hasPaused = await pauser.pauseAfter(dice.below(MOST_PIECES), served.pid ?? Number.NaN, new Promise(() => {}));
     if (!hasPaused) throw new Error(`serve has ended: ${served.output()}`);
-    // The scrape ends meanwhile.
+    // Every second time, this lets the interrupted scrape finish before the next pause.
     if (done % 2 === 0) await sleep(PAUSE_MS);
   }
   const before = await scrapes();

@@ -5,12 +5,15 @@ import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 
 export const PAUSE_MS = 3000;
 
-/** Stands between a process and the nodes, so that a pause always falls into a call. */
+/**
+ * A proxy between a process and the nodes. It pauses the process while data is passing, so every pause interrupts a
+ * call.
+ */
 export type Pauser = Disposable & {
   readonly nodes: readonly { readonly name: string; readonly address: string }[];
   /**
-   * Lets this many connections and pieces of data pass, stops the process before it passes the next one on, and
-   * continues the process three seconds later. Gives false if `until` settled before the process was stopped.
+   * Lets `pieces` connections and data chunks pass. It then stops the process before forwarding the next one, and
+   * continues it three seconds later. Returns false if `until` settled before the process was stopped.
    */
   readonly pauseAfter: (pieces: number, pid: number, until: Promise<unknown>) => Promise<boolean>;
 };

@@ -7,7 +7,7 @@ const JIFFY_MS = 10;
 /** Like the kernel's own quota, a process saves up no more than its share of this period. */
 const PERIOD_MS = 100;
 
-/** Of all its threads, and of its children that have ended. */
+/** Returns the CPU time of all the process's threads, and of its children that have exited. */
 function cpuMs({ pid }: Child): number {
   const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
   return fields.slice(11, 15).reduce((sum, jiffies) => sum + Number(jiffies) * JIFFY_MS, 0);
