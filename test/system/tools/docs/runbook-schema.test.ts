@@ -117,7 +117,7 @@ describe("the published schema", () => {
   });
 });
 
-/** Names the fields of an object, and of the objects in it, that nobody explains. The `type` of a value explains itself. */
+/** Lists the fields of an object and of its nested objects that have no description. */
 function undescribed(properties: Readonly<Record<string, Schema>>, owner: string): readonly string[] {
   return Object.entries(properties).flatMap(([name, { description, properties: inner = {} }]) => [
     ...(description === undefined ? [`${owner}.${name}`] : []),
