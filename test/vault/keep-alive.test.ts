@@ -7,7 +7,7 @@ import { createVaultNode } from "../../src/vault/node.ts";
 import { createVaultTransport } from "../../src/vault/transport.ts";
 import { startRelay } from "../support/relay.ts";
 
-/** After one poll. Unless it is impatient, no timer fires, however slow the machine is. */
+/** Starts the fixture and polls once. Unless `isImpatient` is set, no timer fires, however slow the machine is. */
 async function start({ isImpatient = false } = {}) {
   const held = new AsyncDisposableStack();
   const vault = held.use(await startSimulatedCluster({ clock: systemClock, nodes: 1 }));

@@ -22,8 +22,9 @@ describeWith(["openbao-previous"], "a real OpenBao that keeps its data in files"
 const POLLS = 10;
 
 /**
- * OpenBao 2.7.2 now and then dies of being sealed, just before or after its 204: a usage gauge that waited for the seal's
- * lock reads what the seal took away (nil pointer in NamespaceStore.ListNamespaces). Started again it is sealed all the same.
+ * Seals a node, and restarts it if it crashes. OpenBao 2.7.2 sometimes crashes when it is sealed, just before or after
+ * its 204. A usage gauge that waited for the seal's lock then reads what the seal removed (a nil pointer in
+ * NamespaceStore.ListNamespaces). After a restart, the node is sealed anyway.
  */
 async function seal(cluster: OpenBaoCluster, name: string): Promise<void> {
   const node = cluster.node(name);

@@ -5,7 +5,7 @@ import type { ContractCluster } from "../support/contracts/vault.contract.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 
-/** Starts a real cluster of three for the contract; `seal` must bear a node that is sealed already. */
+/** Starts a real three-node cluster for the contract. `seal` must tolerate a node that is already sealed. */
 export async function realContractCluster(
   line: ServerLine,
   seal: (cluster: OpenBaoCluster, name: string) => Promise<void>,

@@ -32,7 +32,7 @@ let api: KubernetesApi;
 /** A kubeconfig of the service account that the chart binds to its role. */
 let account: string;
 
-/** Installs the chart's own role: what is proven here is what people get. */
+/** Installs the chart's own Role, so that these tests prove the permissions that users get. */
 async function installRole(): Promise<void> {
   await using directory = await temporaryDirectory();
   const [values, manifest] = [join(directory.path, "values.yaml"), join(directory.path, "rbac.yaml")];
@@ -72,12 +72,12 @@ async function createMember(namespace: string, name: string, labels: object, pod
 
 const within = (namespace: string) => ({ namespace, kubeconfigFile: api.adminKubeconfig });
 
-/** Nothing runs the pods here, so nobody would end them: they go at once. */
+/** Deletes a pod without a grace period, because no kubelet runs here that would finish the deletion. */
 async function deletePod(name: string): Promise<void> {
   await api.admin("DELETE", `${PODS}/${name}`, { gracePeriodSeconds: 0 });
 }
 
-/** A discovery as the configuration makes it, begun. */
+/** Creates and starts a discovery from a configuration entry. */
 async function discover(
   change: object = {},
   entry: object = {},
