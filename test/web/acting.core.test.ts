@@ -20,7 +20,8 @@ const votesOf = async (runId: string) => gateOf(await fixture.app.core.runs.get(
 const MARKUP = `"'></textarea><img src=x onerror=alert(1)><script>alert(1)</script>`;
 
 describe("a person who is signed in", () => {
-  // First, because Slack takes a message a second, and those of the other tests would queue before it.
+  // This test comes first, because Slack accepts one message a second, and the other tests' messages would queue before
+  // it.
   it("approves; the call is made, Slack shows it, and its button drafts the post-mortem", async () => {
     const { runId, path, approval } = await startToGate(fixture);
     const leader = fixture.cluster.leader();

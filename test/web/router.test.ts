@@ -567,7 +567,7 @@ describe("every page", () => {
   });
 });
 
-/** A run at a gate whose every foreign text is the given one. */
+/** The events of a run at a gate, with `text` in every field that comes from outside sealwatch. */
 function hostile(text: string): readonly RunEvent[] {
   const person = { id: "eve", name: text };
   return [

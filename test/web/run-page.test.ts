@@ -116,7 +116,7 @@ describe("the notes", () => {
 });
 
 describe("the charts", () => {
-  /** The last two values are from the time of the run. */
+  /** Builds a series whose last two values fall within the run. */
   const vital = (name: string, ...values: number[]) => ({
     name,
     title: name,

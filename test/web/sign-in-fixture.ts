@@ -26,7 +26,7 @@ export const HAND_OVER = {
   ],
 };
 
-/** Has the signs that providers put into theirs. */
+/** Contains the special characters that providers use in their client secrets. */
 export const CLIENT_SECRET = "canary~client_secret-1.+/=";
 
 const SECRETS = {

@@ -34,7 +34,7 @@ describe("connectPort", () => {
     { host: "[::ffff:127.0.0.1]", failure: expect.not.stringContaining("name") },
   ])("says why not when nothing listens at $host", async ({ host, failure }) => {
     using server = await listen();
-    // The near end of a connection holds a port on which nothing listens.
+    // The client side of a connection reserves a port on which nothing listens.
     const holder = connect(server.port, "127.0.0.1");
     await once(holder, "connect");
 
