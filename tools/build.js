@@ -29,30 +29,37 @@ const sources = files.filter((file) => extname(file) === ".ts");
 const { dependencies, bundledIntoDist } = JSON.parse(await readFile(join(root, "package.json"), "utf8"));
 const installed = Object.keys(dependencies).filter((name) => !bundledIntoDist.includes(name));
 
-/** Bundled packages take these if they are there. Only tools for development install them, so they must stay out. */
+/**
+ * Bundled packages import these if they are installed. Only development tools install them, so they must not be
+ * bundled.
+ */
 const OPTIONAL = ["supports-color"];
 
 /**
- * The steps in which `serve` loads, by their first files. Each becomes one chunk, with all that it imports and no
- * earlier step has. Split by what each lazy import needs, they would be a hundred chunks, and a start a third longer.
+ * The stages in which `serve` loads its code, each with its entry files. Each stage becomes one chunk, with every
+ * import that no earlier stage has. One chunk per lazy import would give a hundred chunks, and make the start a third
+ * slower.
  */
 const STEPS = {
   files: ["lib/package/files.ts"],
   cli: ["cli/main.ts", "cli/subcommands/serve.ts"],
-  // What `audit-log search` shares with the next two steps, so that it starts without them.
+  // `audit-log search` shares these files with the next two stages. Their own chunk lets it start without those stages.
   text: ["app/system.ts", "lib/json.ts", "lib/nearest.ts", "lib/decode-text.ts", "lib/redact-server-text.ts"],
   config: ["config/load.ts"],
   exporter: ["app/app.ts", "app/logger.ts"],
 };
 
-/** These modules, and all that loads with them. */
+/** Returns these modules and everything that they import statically. */
 function importsOf(ids, graph) {
   const reached = new Set(ids);
   for (const id of reached) for (const next of graph.getModuleInfo(id)?.importedIds ?? []) reached.add(next);
   return reached;
 }
 
-/** The rule for a step's chunk. Files that need express stay out: other subcommands load the chunk too. */
+/**
+ * Builds the bundler's rule for a stage's chunk. Files that need express stay out, because other subcommands load the
+ * chunk too.
+ */
 function chunkOf([name, firstFiles], index, steps) {
   let members;
   const first = firstFiles.map((path) => join(src, path));
@@ -80,7 +87,8 @@ async function bundle(entries, base, dir, groups = []) {
     input: Object.fromEntries(entries.map((path) => [path.replace(/[.]ts$/u, ""), join(base, path)])),
     external: [...installed, ...OPTIONAL].map((name) => new RegExp(`^${name}(?:/|$)`, "u")),
     platform: "node",
-    // A lazy import of a file that `serve` loads anyway still helps the other subcommands in a checkout.
+    // No warning for a lazy import of a file that `serve` loads anyway. In a checkout, it still speeds up other
+    // subcommands.
     checks: { ineffectiveDynamicImport: false },
     transform: { target: "node22.19" },
     output: {
@@ -102,13 +110,16 @@ async function bundle(entries, base, dir, groups = []) {
 async function compile() {
   const bundles = await Promise.all([
     bundle(["main.ts", "index.ts"], src, dist, Object.entries(STEPS).map(chunkOf)),
-    // These need little of those chunks, so they get chunks of their own.
+    // These entry points need little of the main program's chunks, so they are bundled separately.
     bundle(["healthcheck.ts", ...(await startedByPath())], src, dist),
   ]);
   await nameBundled(bundles.flat());
 }
 
-/** Writes the version and the licence of every package that became part of the program, and their folders for shipped.js. */
+/**
+ * Writes the version and licence of every bundled package to PACKAGES.txt, and lists the packages' folders for
+ * shipped.js.
+ */
 async function nameBundled(inputs) {
   const found = inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/u.exec(path)?.[0] ?? []);
   const folders = [...new Set(found)].sort((left, right) => left.localeCompare(right));
@@ -117,7 +128,10 @@ async function nameBundled(inputs) {
   await writeFile(join(dist, "PACKAGES.txt"), [...new Set(texts)].join(`\n${"-".repeat(80)}\n\n`));
 }
 
-/** A package's licence files and notices. Without a licence file, the terms are at the end of its README, or only named. */
+/**
+ * Returns a package's licence files and notices. Without a licence file, it uses the end of the README, or only the
+ * licence's name.
+ */
 async function termsOf(folder) {
   const read = (file) => readFile(join(folder, file), "utf8");
   const { name, version, license } = JSON.parse(await read("package.json"));
@@ -130,13 +144,16 @@ async function termsOf(folder) {
   return `${name} ${version} (${terms.join(" or ")})\n\n${texts.map((text) => text.trim()).join("\n\n")}\n`;
 }
 
-/** What the program reads at run time (SQL, pages) lies where it lies in `src`. */
+/** Copies the files that the program reads at run time (SQL, pages) to the same relative paths as in `src`. */
 async function copyFiles() {
   const read = files.filter((file) => extname(file) !== ".ts");
   await Promise.all(read.map((file) => cp(file, join(dist, file.slice(src.length)))));
 }
 
-/** The declaration of the one module that other programs may import; it stands for itself, so that nothing else need be read. */
+/**
+ * Writes the type declarations of the one module that other programs may import. They are self-contained, so the
+ * compiler reads no other file.
+ */
 async function declare() {
   const tsc = join(createRequire(import.meta.url).resolve("@typescript/native/package.json"), "../bin/tsc");
   const options = ["--declaration", "--emitDeclarationOnly", "--noCheck", "--noResolve", "--ignoreConfig"];

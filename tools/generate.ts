@@ -36,7 +36,10 @@ import { runbookJsonSchema } from "./docs/runbook-schema.ts";
 import { runbookPages } from "./docs/runbooks-page.ts";
 import { manifestFiles } from "./docs/slack-manifests.ts";
 
-/** The commands are only described, and no variable of this shell may become a default. */
+/**
+ * The commands are only described, and never run. `env` is empty, so that no variable of this shell appears as a
+ * default.
+ */
 const NO_TERMINAL: Cli = {
   io: {
     out: () => {},
@@ -91,7 +94,9 @@ export async function generatedFiles(problems: readonly Problem[] = PROBLEMS): P
   return new Map(files.map(([path, text]) => [path, path.endsWith(".md") ? wrapProse(text) : text]));
 }
 
-/** What an approval needs to mint tokens, for every action that there is: `sealwatch policy actions` prints those in use. */
+/**
+ * The policies for minting tokens, for all actions. `sealwatch policy actions` prints only those of the actions in use.
+ */
 function mintingFiles(): readonly (readonly [string, string])[] {
   const [setup] = operatorSetups({ clusters: [] });
   if (setup === undefined) return [];
@@ -104,7 +109,9 @@ function mintingFiles(): readonly (readonly [string, string])[] {
   ];
 }
 
-/** Every rule file as this run leaves it. Hand-written rules take sentences and thresholds from the problems. */
+/**
+ * Returns the new content of every rule file. Hand-written rules get their sentences and thresholds from the problems.
+ */
 async function updatedRuleFiles(
   problems: readonly Problem[],
   takesNode: (id: string) => boolean,

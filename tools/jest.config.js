@@ -25,15 +25,18 @@ export default {
   ],
   globalSetup: "<rootDir>/test/support/global-setup.ts",
   reporters: ["default", "<rootDir>/test/support/jest/left-out.js", "<rootDir>/test/support/results/reporter.js"],
-  // Only stops what hangs, on a busy machine too: a test that waits has its own, shorter deadline with a better message.
+  // This limit only stops hanging tests, so it is generous. A test that waits has its own shorter deadline with a
+  // better message.
   testTimeout: FULL_RUN ? 360_000 : 120_000,
   testSequencer: "<rootDir>/test/support/jest/sequencer.js",
-  // A test on real servers waits for more than half of its time. Each worker needs a range of ports.
+  // Two workers per core, because a test on real servers mostly waits. Each worker also needs its own range of ports.
   maxWorkers: Math.min(PORT_RANGES, availableParallelism() * 2),
-  // Of `it.concurrent`: each of these starts the whole program in one process, and its calls must return within two seconds.
+  // Limits `it.concurrent`. Each such test starts the whole program in this process, and its calls must return within
+  // two seconds.
   maxConcurrency: 2,
-  // On a busy machine a worker needs a moment to go; one that stays has leaked something, and Jest says so.
+  // On a busy machine, a worker needs a moment to exit. Jest reports a worker that takes longer, which indicates a
+  // leak.
   workerGracefulExitTimeout: 10_000,
-  // Each test file leaves its own modules behind.
+  // Workers grow, because the modules of each test file stay in memory.
   workerIdleMemoryLimit: "1GB",
 };

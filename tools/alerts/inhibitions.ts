@@ -13,7 +13,7 @@ export function withInhibitions(example: string, problems: readonly Problem[]): 
   const pairs = problems.flatMap((cause) =>
     (cause.explains ?? []).flatMap((name) => {
       const target = problems.find((problem) => problem.name === name);
-      // An alert that is written by hand has its inhibitions by hand, too.
+      // An alert with a hand-written rule also has hand-written inhibitions.
       if (
         cause.alert === undefined ||
         cause.hasOwnRule === true ||
@@ -21,7 +21,8 @@ export function withInhibitions(example: string, problems: readonly Problem[]): 
         target?.alert === undefined
       )
         return [];
-      // A generated alert resolves when its problem is explained, unless a missing fact keeps it firing.
+      // A generated alert needs no inhibition, because it resolves when another problem explains it. The exception is
+      // an alert that a missing fact can keep firing.
       if (!HANDWRITTEN_ALERTS.has(target.alert) && target.needs.length === 0) return [];
       const isOfNodes = hasNodeLabel(cause) && hasNodeLabel(target);
       return [
@@ -49,7 +50,7 @@ function sourceLines(matcher: string): string {
   return fitting ?? `${key}\n      [\n        ${matcher},\n      ]`;
 }
 
-/** Two hand-written rules have other labels than their sentences suggest. */
+/** A problem's sentence usually shows whether its alert has a node label. Two hand-written rules are exceptions. */
 function hasNodeLabel({ says, alert }: Problem): boolean {
   return alert === "VaultQuorumAtRisk" || (alert !== "VaultAuditBlocked" && says.includes("{node}"));
 }

@@ -112,7 +112,10 @@ function ruleWithTexts(rule: string, problems: readonly Problem[]): string {
   });
 }
 
-/** Names an upgrade, and opens an `if` whose first branch replaces the advice while the alert's nodes are sealed on purpose. */
+/**
+ * Returns template text that mentions a running upgrade and opens an `if`. The first branch replaces the advice while
+ * the alert's nodes are sealed on purpose.
+ */
 function onPurpose(part: string): string {
   const series = (matchers: string): string =>
     `sealwatch_operation_start_timestamp_seconds{vault_cluster=%[1]q,${matchers}}`;
@@ -133,7 +136,7 @@ function inTemplate(text: string, node = "{{ $labels.vault_node }}"): string {
   return fill(text, { cluster: "{{ $labels.vault_cluster }}", node, mount: "{{ $labels.mount }}" });
 }
 
-/** JSON's strings are YAML's, too. */
+/** A JSON string is also a valid YAML string. */
 function quoted(text: string): string {
   return JSON.stringify(text);
 }

@@ -63,14 +63,14 @@ function defaultOf(field: z.ZodType): string {
   return typeof value === "string" ? `\`${value}\`` : "";
 }
 
-/** What an author writes: without the wrappers for absent values, and before any transformation. */
+/** Unwraps optional values, defaults and transformations, to get the schema of what an author writes. */
 function bare(schema: z.core.$ZodType): z.core.$ZodType {
   if (schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault)
     return bare(schema.unwrap());
   return schema instanceof z.ZodPipe ? bare(schema.in) : schema;
 }
 
-/** By definition, which a schema shares with the copies that `describe` makes. */
+/** Type names for the tables. The key is a schema's `def`, because the copies that `describe` makes share it. */
 const NAMED: ReadonlyMap<unknown, string> = new Map<unknown, string>([
   [Text.def, "[text](#texts)"],
   [Template.def, "template"],
@@ -97,7 +97,7 @@ function typeOf(field: z.core.$ZodType): string {
   return scalarType(schema);
 }
 
-/** Only the refusal of a duration that is too short reveals its minimum. */
+/** A duration's schema does not expose its minimum, so this reads it from the error for a value that is too short. */
 function durationType(field: z.core.$ZodType): string {
   const minimum = /at least \w+/u.exec(refusalOf(field, "1ms") ?? "");
   return minimum === null ? "duration" : `duration, ${minimum[0]}`;
@@ -119,7 +119,7 @@ function scalarType(schema: z.core.$ZodType): string {
   if (schema instanceof z.ZodISODate) return "date";
   if (schema instanceof z.ZodEnum) return schema.options.map((value) => `\`${value}\``).join(" or ");
   if (schema instanceof z.ZodLiteral) return `\`${String(schema.value)}\``;
-  // A string with a pattern says in its refusal what it must look like.
+  // For a string with a pattern, the validation error describes the required form.
   if (!(schema instanceof z.ZodNumber)) return refusalOf(schema, "?") ?? "string";
   const { minValue, maxValue, isInt } = schema;
   const isBounded = maxValue !== null && maxValue < Number.MAX_SAFE_INTEGER;

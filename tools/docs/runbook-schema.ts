@@ -38,8 +38,8 @@ export const STEP_TITLES: ReadonlyMap<z.core.$ZodType, readonly [title: string, 
 ]);
 
 /**
- * The JSON Schema (draft 2020-12) of a runbook. With `names`, editors offer those checks and actions and flag other
- * names with a dot.
+ * The JSON Schema (draft 2020-12) of a runbook. With `names`, editors suggest those checks and actions, and flag any
+ * other name that contains a dot.
  */
 export function runbookJsonSchema(names?: CallNames): Readonly<Record<string, unknown>> {
   const {

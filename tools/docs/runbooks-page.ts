@@ -75,7 +75,10 @@ function stepParagraphs(steps: readonly ProcedureStep[], indent: string): readon
   });
 }
 
-/** One star is bold in a runbook, and Markdown would take `<node>` for HTML. Code stays as it is. */
+/**
+ * Converts runbook text to Markdown: `*bold*` becomes `**bold**`, and `<` is escaped so that it is not read as HTML.
+ * Code is unchanged.
+ */
 function markdown(text: string): string {
   return text.replaceAll(/`[^`]*`|\*([^*`]+)\*|</gu, (found, bold?: string) =>
     bold === undefined ? found.replace(/^</u, String.raw`\<`) : `**${bold}**`,
