@@ -20,9 +20,9 @@ const GROUPS: Readonly<Record<string, readonly (readonly [names: string, summary
   "When a run waits for you": [
     ["answer, change-answer", "Answer the run's question, or take your answer back."],
     ["confirm", "Report that you have finished a manual task."],
-    ["mark-done", "Record that an unverified API call did take effect."],
+    ["mark-done", "Report that a call with an unknown outcome worked."],
     ["retry, skip, abort", "Try a failed step again, skip a step, or end the run."],
-    ["reopen", "Continue a run although its alert has resolved."],
+    ["reopen", "Continue a run that paused when its alert resolved."],
   ],
   "Working together": [
     ["join, call-help", "Catch up on a run, or call colleagues to it."],

@@ -13,10 +13,10 @@ export const REPORT_HELP: HelpTexts = {
     description: `Explains why a client of Vault fails, and what fixes it. Use it when the nodes are healthy but an
       application gets errors. Without an argument, it lists the clients that fail. The command changes nothing.
 
-      sealwatch finds the failures in Vault's audit log, so that log must be connected. Only --policies works without
-      it.
+      sealwatch finds the failures in Vault's audit log, so it needs access to that log. Only --policies works without
+      the audit log.
 
-      The exit code is 1 if a client fails now, or if a part of the audit log could not be read.`,
+      The exit code is 1 if a client is still failing, or if a part of the audit log could not be read.`,
     arguments: { "caller-or-path": "A client's name, role, entity id or address, or a path in Vault." },
     examples: ["sealwatch why", "sealwatch why --policies default,shop secret/shop/db"],
   },

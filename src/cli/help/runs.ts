@@ -52,8 +52,8 @@ export const RUN_HELP: HelpTexts = {
       approved. The command first shows you the exact API call and its impact. After the last required approval,
       sealwatch makes the call.
 
-      By default, a disruptive or destructive change needs approvers who neither started the run nor are in charge of
-      it.`,
+      By default, you cannot approve a disruptive or destructive change if you started the run or are in charge of the
+      run.`,
     arguments: { ...RUN_ARGUMENT, gate: "The gate's id. Default: the gate that is open now." },
   },
   reject: {
@@ -94,8 +94,8 @@ export const RUN_HELP: HelpTexts = {
   retry: {
     description: `Tries a run's failed step again. Use it after you have fixed the cause of the failure.
 
-      If the outcome of the step's API call is unknown, first check that the call did not take effect. In that case
-      you need the role approver and --reason, and the call needs a new approval.`,
+      If the outcome of the step's API call is unknown, first check that the call did not take effect. To retry such a
+      call, you need the role approver and must give --reason. The call then needs a new approval.`,
     arguments: RUN_ARGUMENT,
   },
   skip: {
@@ -152,8 +152,9 @@ export const RUN_HELP: HelpTexts = {
     },
   },
   attach: {
-    description: `Adds a file to a run's timeline as evidence. sealwatch stores the file's SHA-256 digest. It also
-      stores the content of a text file of up to 16 kB, and refuses such a file if it seems to contain a secret.`,
+    description: `Adds a file to a run's timeline as evidence. sealwatch stores the file's SHA-256 digest. For a text
+      file of up to 16 kB, sealwatch stores the content too. It refuses such a file if the text seems to contain a
+      secret.`,
     arguments: { ...RUN_ARGUMENT, file: "The file to attach." },
   },
   locks: {
@@ -163,8 +164,8 @@ export const RUN_HELP: HelpTexts = {
   },
   "break-lock": {
     description: `Takes a cluster's lock away from the run that holds it. Two runs may then change the cluster at the
-      same time, so first try to finish or abort that run. The run loses its open approvals, and its timeline records
-      your reason. You need the role admin.`,
+      same time, so first try to finish or abort the run that holds the lock. That run loses its open approvals, and
+      its timeline records your reason. You need the role admin.`,
     arguments: { cluster: "The name of the locked cluster." },
   },
 };

@@ -48,8 +48,8 @@ export const SETUP_HELP: HelpTexts = {
       - \`all\`: the policy for sealwatch's own token. This is the default.
       - \`exporter\`: the part of \`all\` that the metrics need.
       - \`runbooks\`: the part of \`all\` that the runbooks need.
-      - \`operator\`: the policy for the login that creates a token for each change.
-      - \`actions\`: a script that writes the policies and the role of those tokens.
+      - \`operator\`: the policy for the login that creates a short-lived token for each approved change.
+      - \`actions\`: a script that writes the policies and the token role for those short-lived tokens.
       - \`snapshots\`: the policy for the login that takes snapshots.
       - \`drill\`: the policy for \`sealwatch drill restore\`.
       - \`hardening\`: the policy for \`sealwatch doctor --hardening\`.
