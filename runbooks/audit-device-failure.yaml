@@ -59,7 +59,7 @@ steps:
         - when: product != "vault"
           say: One of several devices can fail unnoticed, so search the server log for `backend failed to log request`.
   # A check gives up after 2 s. The first look's read went on, and may by now tell slow from blocked.
-  - { id: judged, title: Slow or blocked?, when: "answer.hung == [answer.node]", check: cluster.problems, fold: true }
+  - { id: judged, title: "Slow or blocked?", when: "answer.hung == [answer.node]", check: cluster.problems, fold: true }
   # Both reads are audited too, so their failure is no news.
   - { id: devices, title: List the audit devices, check: vault.audit-devices, onFailure: continue, fold: true }
   - id: before
@@ -173,7 +173,7 @@ steps:
     until: all_answer
     progress: [*hung, *failed, *timed, { when: result.hung.size() > 0, say: Skip this wait for the last resort. }]
     timeout: 2m
-  - { id: still, title: Do reads still hang?, unless: steady, check: vault.answer-time }
+  - { id: still, title: "Do reads still hang?", unless: steady, check: vault.answer-time }
 
   # A blocked device forbids a restart, because the nodes may share it. Only a person can rule that out.
   - id: last_resort
@@ -203,7 +203,7 @@ steps:
           - else: First give the device another target in this node's configuration.
           - warning: Do not stop a second node.
         textFirst: true
-  - { id: platform, title: Is the cluster on Kubernetes?, needs: kill, check: kubernetes.access }
+  - { id: platform, title: "Is the cluster on Kubernetes?", needs: kill, check: kubernetes.access }
   - id: start_again
     title: Start `${stuck_node}`
     needs: platform

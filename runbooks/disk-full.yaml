@@ -62,7 +62,7 @@ steps:
     say: Start this runbook again when you know which node has the full disk.
     offer: self
     finish: stopped
-  - { id: platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - { id: platform, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
 
   # A step-down is audited, so it works only before the audit log's disk is full.
   - id: hurry

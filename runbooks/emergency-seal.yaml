@@ -49,7 +49,7 @@ foldChecks: true
 inCharge: { fromPhase: Seal, explains: [key-service-away, kms-key-disabled, seal-backend-fails] }
 inputs:
   cluster: { type: cluster, label: vault_cluster }
-  reason: { type: string, default: "", description: What happened? Approvers read this. }
+  reason: { type: string, default: "", description: "What happened? Approvers read this." }
 steps:
   # No first-look, because seconds count. These checks need no token, so a blocked audit device does not delay them.
   - id: situation

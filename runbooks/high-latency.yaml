@@ -92,7 +92,12 @@ steps:
             phase: Verify
             summary: Verify that three measurements in a row are fast.
             when: was_slow && !fixed_elsewhere && !standby_behind
-      - { id: after, title: Is every node healthy?, when: "!was_stopped && !fixed_elsewhere", check: cluster.next-step }
+      - {
+          id: after,
+          title: "Is every node healthy?",
+          when: "!was_stopped && !fixed_elsewhere",
+          check: cluster.next-step,
+        }
   - use: high-latency.ending
     summary: >-
       If the cause is an audit device, the leases or the KMS: go on with the runbook `audit-device-failure`,

@@ -90,7 +90,7 @@ steps:
     with: *mount
     meanwhile: &if_refused If the backend still refuses, fix it and retry. If it never can accept, skip this step for the last resort.
     help: *if_refused
-  - { id: after, title: Are any left?, check: vault.irrevocable-leases, with: *mount }
+  - { id: after, title: "Are any left?", check: vault.irrevocable-leases, with: *mount }
   - id: removed
     title: Remove the credentials in the backend
     summary: >-

@@ -4,7 +4,7 @@ inputs:
   node: { type: string, pattern: ".*", default: "", description: "The node that restarts next, if it is known." }
   unfinished: { type: string, pattern: ".*", description: What people must know if the run ends here. }
 steps:
-  - { id: guard, title: Must the KMS be tested?, check: cluster.next-step }
+  - { id: guard, title: "Must the KMS be tested?", check: cluster.next-step }
   - use: kms-test
     when: is_due
     with:

@@ -52,7 +52,7 @@ steps:
     when: is_shamir && was_healthy
     say: This cluster has a Shamir seal, and every node is unsealed.
     finish: stopped
-  - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - { id: kube, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
   - id: auto_unseal
     when: "!is_shamir"
     steps:
@@ -323,9 +323,9 @@ steps:
         timeout: 20s
         onFailure: continue
         fold: true
-      - { id: still, title: Which nodes are back?, check: vault.cluster-nodes }
+      - { id: still, title: "Which nodes are back?", check: vault.cluster-nodes }
   # With only the KMS left to fix, the loop would repeat the task that people have just skipped.
-  - { id: state_now, title: Is any node down?, when: was_given_up, check: cluster.next-step }
+  - { id: state_now, title: "Is any node down?", when: was_given_up, check: cluster.next-step }
   - use: recovery-loop
     when: "!nodes_are_fine"
     with: { kms_works: "${kms_works}", reopening: true }

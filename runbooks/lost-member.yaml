@@ -29,7 +29,7 @@ steps:
     summary: Compare raft's members with your machines.
     byHand: ["${program} operator raft list-peers"]
     include: first-look
-  - { id: before, title: Which members are lost?, when: steps.look.leader.known, check: vault.raft-peers }
+  - { id: before, title: "Which members are lost?", when: steps.look.leader.known, check: vault.raft-peers }
   - use: recovery-loop
     phase: Recover
     summary: >-

@@ -3,7 +3,7 @@ explicit: true
 inputs:
   name: { type: string, pattern: ".*", description: The file's name. }
 steps:
-  - { id: snapshot_source, title: Which node is active?, check: vault.leader }
+  - { id: snapshot_source, title: "Which node is active?", check: vault.leader }
   - id: saved_by_hand
     title: Take a snapshot
     manual: >-

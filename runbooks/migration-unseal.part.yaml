@@ -10,7 +10,7 @@ steps:
     check: vault.seal-status
     with: &node { node: "${inputs.node}" }
   # Teams' runbooks and tests may name these two checks.
-  - { id: platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - { id: platform, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
   - { id: pod, title: Find its pod, when: steps.platform.reads, check: kubernetes.pod, with: *node }
   - id: unseal
     title: Unseal `${inputs.node}`

@@ -5,7 +5,7 @@ inputs:
   nodes: { type: int, description: How many nodes the cluster has. }
   stable: { type: duration, description: How long it must stay healthy. }
 steps:
-  - { id: rollout_platform, title: What runs the StatefulSet?, check: kubernetes.access }
+  - { id: rollout_platform, title: "What runs the StatefulSet?", check: kubernetes.access }
   - id: watching
     repeat: { until: is_over, max: 40 }
     steps:
@@ -28,7 +28,7 @@ steps:
             every: 2s
             timeout: 4m
             onFailure: continue
-      - { id: held_by, title: Which nodes are down?, when: needs_shares || has_stalled, check: vault.cluster-nodes }
+      - { id: held_by, title: "Which nodes are down?", when: needs_shares || has_stalled, check: vault.cluster-nodes }
       - id: shares_entered
         title: Unseal the new pod
         when: needs_shares

@@ -1,6 +1,6 @@
 # Finds the snapshot and all that it needs, and has the cluster's owner accept the loss.
 steps:
-  - { id: known, title: Is the cluster ID known?, check: vault.identity }
+  - { id: known, title: "Is the cluster ID known?", check: vault.identity }
   - id: snapshot
     phase: Prepare
     title: Find the last good snapshot (a large one takes minutes)

@@ -100,7 +100,7 @@ steps:
       - id: tell_users
         title: After the recovery
         say: Tell users that the last writes may be lost, and that unconfirmed ones may appear.
-      - { id: store, title: Can a snapshot be saved?, check: backup.destination }
+      - { id: store, title: "Can a snapshot be saved?", check: backup.destination }
       - id: new_snapshot
         title: Take a snapshot
         when: has(steps.store) && steps.store.ready

@@ -10,7 +10,7 @@ steps:
         list_revoked: string(list_is_revoked)
         prefix_revoked: string(prefix_is_revoked)
     steps:
-      - { id: opened, title: Is a quorum unsealed?, check: vault.cluster-nodes }
+      - { id: opened, title: "Is a quorum unsealed?", check: vault.cluster-nodes }
       - id: led
         title: Wait for a leader
         when: steps.opened.majority
@@ -23,7 +23,7 @@ steps:
         prefix: quorum_
         when: "!has(steps.led) && !dry_run"
         with: { goal: leader, reopening: true }
-      - { id: active, title: Which node is active?, check: vault.leader }
+      - { id: active, title: "Which node is active?", check: vault.leader }
       - id: revoking
         phase: Revoke
         stop:

@@ -115,7 +115,7 @@ steps:
           check: vault.replication
           with: *kind
           until: result.connected || (result.mode == "primary" && result.secondaries == 0)
-      - { id: linked, title: Has it caught up?, check: vault.replication, with: *kind }
+      - { id: linked, title: "Has it caught up?", check: vault.replication, with: *kind }
       - id: catch_up
         title: Let the secondary catch up
         when: has(steps.linked) && steps.linked.connected && !steps.linked.healthy

@@ -24,8 +24,8 @@ steps:
       finish: stopped
       say: Do not restart a node yet. Start the runbook recover-cluster.
       offer: recover-cluster
-  - { id: leader, title: Which node is active?, check: vault.leader }
-  - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - { id: leader, title: "Which node is active?", check: vault.leader }
+  - { id: kube, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
   - id: each
     phase: Restart
     title: One standby at a time

@@ -42,7 +42,7 @@ steps:
         The restore needs a node that runs alone, and a StatefulSet with one replica runs only `${first_pod}`. Start this
         runbook again with the node of that pod. Nothing was stopped.
       offer: self
-  - { id: replication, title: Does it replicate?, when: product != "openbao", check: vault.replication-peers }
+  - { id: replication, title: "Does it replicate?", when: product != "openbao", check: vault.replication-peers }
   - id: loss
     title: Accept the loss of data
     ask:

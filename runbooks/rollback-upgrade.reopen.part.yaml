@@ -111,7 +111,7 @@ steps:
           until: result.settled && result.voters >= nodes.voters
           every: 2s
   # A node whose data may not have been moved aside must not be started.
-  - { id: strength, title: Is every node back?, when: leads_on && moved_aside, check: cluster.next-step }
+  - { id: strength, title: "Is every node back?", when: leads_on && moved_aside, check: cluster.next-step }
   - id: completion
     when: has(steps.strength) && steps.strength.is_unfinished
     steps:

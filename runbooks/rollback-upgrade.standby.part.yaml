@@ -1,6 +1,6 @@
 # Rebuilds one upgraded standby: empty, and with the old version.
 steps:
-  - { id: members, title: Is it a raft member?, check: vault.cluster-nodes }
+  - { id: members, title: "Is it a raft member?", check: vault.cluster-nodes }
   - id: safe
     title: Can the cluster spare `${standby}`?
     check: vault.upgrade-order

@@ -53,7 +53,12 @@ steps:
           ends: block
         steps:
           - use: rollback-upgrade.standby
-      - { id: health, title: Does the cluster need a recovery?, when: leads_on && keeps_data, check: cluster.next-step }
+      - {
+          id: health,
+          title: "Does the cluster need a recovery?",
+          when: leads_on && keeps_data,
+          check: cluster.next-step,
+        }
       - id: repair
         when: has(steps.health) && steps.health.is_unfinished
         steps:
@@ -63,7 +68,7 @@ steps:
             say: "Do not delete an upgraded pod without its claim: ${inputs.version} would start on the newer data."
             warning: true
           - { id: recovery, title: Recover the cluster, include: recover-cluster }
-      - { id: rolled_back, title: Is every node back?, when: is_owned, check: vault.upgrade-order, with: *target }
+      - { id: rolled_back, title: "Is every node back?", when: is_owned, check: vault.upgrade-order, with: *target }
       - id: hand_back
         title: Hand the cluster back to the operator
         when: has(steps.rolled_back) && steps.rolled_back.settled && steps.rolled_back.done_names.size() >= nodes.expected

@@ -59,7 +59,7 @@ steps:
     say: "*A rollback restarts nodes, and they cannot unseal without the KMS.* Unless the upgrade caused this, fix it first."
     offer: kms-unavailable
     warning: true
-  - { id: kubernetes, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - { id: kubernetes, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
   - { use: stop-operator, when: is_owned, with: { operator: "${steps.kubernetes.operator}" } }
   - id: operator_runs
     title: The operator must be stopped
@@ -159,7 +159,7 @@ goal:
     shows: { yes: The cluster ID is unchanged., no: "the nodes do not report the cluster ID ${result.cluster_id}." }
 onCancel:
   steps:
-    - { id: left, title: Which versions run now?, check: vault.versions, with: *target, fold: false }
+    - { id: left, title: "Which versions run now?", check: vault.versions, with: *target, fold: false }
     - id: undo
       title: State of the rollback
       say:

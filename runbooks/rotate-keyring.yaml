@@ -86,7 +86,13 @@ steps:
         The key was not rotated. Fix the cause, and start this runbook again. If the call was interrupted, do so before
         the leader changes: the standbys may otherwise seal themselves or lack a key.
       offer: self
-  - { id: led, title: Which node is active?, check: vault.leader, expect: result.known, help: Retry in a few seconds. }
+  - {
+      id: led,
+      title: "Which node is active?",
+      check: vault.leader,
+      expect: result.known,
+      help: Retry in a few seconds.,
+    }
   - { id: written, title: Read the leader's raft index, check: vault.caught-up, with: { node: "${steps.led.node}" } }
   - id: each
     title: Wait for the standbys

@@ -13,7 +13,7 @@ steps:
       say: >-
         Do not restart any node: they have different KMS seals (${result.types}), and this runbook migrates only between
         Shamir and one KMS. Ask who changed their configuration.
-  - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - { id: kube, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
   - id: operated
     title: An operator runs this cluster
     when: steps.kube.owner != ""
@@ -83,7 +83,7 @@ steps:
       finish: stopped
       say: "Not now: both directions need the KMS, and sealwatch could not see that the key works."
   - use: snapshot-destination
-  - { id: replication, title: Does it replicate?, only: vault, check: vault.replication-peers }
+  - { id: replication, title: "Does it replicate?", only: vault, check: vault.replication-peers }
   - id: access
     title: Can the nodes use the KMS key?
     when: needs_key

@@ -66,7 +66,7 @@ steps:
     when: was_unsealed && has(steps.first) && steps.first.kind == "done"
     say: "`${inputs.node}` is not sealed any more."
     finish: resolved
-  - { id: kube, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - { id: kube, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
   - { use: inspect-pod, when: steps.kube.reads && (was_sealed || by_kms), with: *node }
   - id: summary
     title: Before you unseal

@@ -1,7 +1,7 @@
 # Finds out before any work whether sealwatch can save a snapshot. If it cannot, people fix that or take it themselves.
 explicit: true
 steps:
-  - { id: destination, title: Can a snapshot be saved?, check: backup.destination }
+  - { id: destination, title: "Can a snapshot be saved?", check: backup.destination }
   - id: own_snapshot
     title: sealwatch cannot save the snapshot
     when: has(steps.destination) && !steps.destination.ready

@@ -12,7 +12,7 @@ steps:
     when: has(steps.now) && steps.now.sealed && !steps.now.auto_unseal
     steps:
       # Teams' runbooks and tests may name these two checks.
-      - { id: platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+      - { id: platform, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
       - id: its_pod
         title: Which pod runs `${inputs.node}`?
         when: steps.platform.reads

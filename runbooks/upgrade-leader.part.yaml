@@ -8,7 +8,7 @@ inputs:
   raft: { type: bool, default: true, description: The storage is raft. }
   resumes: { type: bool, default: false, description: "The runbook recovers from a fault, so none ends the run." }
 steps:
-  - { id: leader_platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - { id: leader_platform, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
   - id: handover
     stop:
       check: cluster.next-step
@@ -169,7 +169,7 @@ steps:
   - id: only_member
     when: is_only_member && !inputs.resumes
     steps:
-      - { id: former, title: Which nodes are stopped?, check: vault.cluster-nodes }
+      - { id: former, title: "Which nodes are stopped?", check: vault.cluster-nodes }
       - id: others
         title: Join the other nodes
         needs: recover

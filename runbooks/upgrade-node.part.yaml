@@ -13,7 +13,7 @@ inputs:
   stable: { type: duration, description: How long it must stay healthy. }
   resumes: { type: bool, default: false, description: "The runbook recovers from a fault, so none ends the run." }
 steps:
-  - { id: node_platform, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - { id: node_platform, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
   - id: replace
     stop:
       check: vault.upgrade-order

@@ -81,7 +81,7 @@ steps:
           offer: self
   - use: snapshot-destination
     when: inputs.snapshot && on_raft && !steps.ready.leader_done
-  - { id: replication, title: Does it have replication secondaries?, only: vault, check: vault.replication-peers }
+  - { id: replication, title: "Does it have replication secondaries?", only: vault, check: vault.replication-peers }
   - id: primary
     when: on_vault && (!has(steps.replication) || !steps.replication.known || steps.replication.secondaries != "")
     steps:
@@ -136,7 +136,7 @@ steps:
         versions of Vault refuse. Without another device, *no upgraded node can become active*. Enable one with
         `mode=0600`, disable this one, and start this runbook again.
       offer: self
-  - { id: kubernetes, title: Is the cluster on Kubernetes?, check: kubernetes.access }
+  - { id: kubernetes, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
   - id: set
     title: Read the StatefulSet
     when: steps.kubernetes.reads

@@ -59,7 +59,7 @@ steps:
           every: 1s
           until: result.version == inputs.version || (result.version == "" && result.image != k8s.image)
   # The first pod may go before the task above has seen the image.
-  - { id: owned_set, title: Has the rollout begun?, when: is_owned, check: kubernetes.stateful-set }
+  - { id: owned_set, title: "Has the rollout begun?", when: is_owned, check: kubernetes.stateful-set }
   - use: operator-rollout
     when: has(steps.owned_set) && steps.owned_set.version in [inputs.version, ""]
     with: { version: "${inputs.version}", nodes: "${nodes.expected}", stable: "${inputs.stable}" }
