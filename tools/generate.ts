@@ -57,7 +57,7 @@ const NO_TERMINAL: Cli = {
 export async function generatedFiles(problems: readonly Problem[] = PROBLEMS): Promise<ReadonlyMap<string, string>> {
   const collectors = createCollectors({ backups: [] });
   const byDefault = createCollectors({ backups: [], enabled: DEFAULT_COLLECTORS });
-  const { runbooks, parts = [] } = await loadWithShipped({ directory: builtinRunbooks, declarations });
+  const { runbooks } = await loadWithShipped({ directory: builtinRunbooks, declarations });
   const sources = { runbooks: [...runbooks.values()].map(({ runbook }) => runbook), checks, actions };
   const takesNode = (id: string): boolean => runbooks.get(id)?.runbook.inputs["node"]?.type === "node";
   const alertmanager = withInhibitions(await readAlerts("alertmanager.example.yaml"), problems);
@@ -85,10 +85,7 @@ export async function generatedFiles(problems: readonly Problem[] = PROBLEMS): P
     ...mintingFiles(),
     ...manifestFiles(),
     ...dashboardFiles(),
-    ...(await chartFiles(
-      [...runbooks, ...parts].map(([, { runbook }]) => runbook),
-      alertmanager,
-    )),
+    ...(await chartFiles(alertmanager)),
     ...ruleFiles.map(({ name, text }) => [`alerts/${name}`, text] as const),
   ];
   return new Map(files.map(([path, text]) => [path, path.endsWith(".md") ? wrapProse(text) : text]));

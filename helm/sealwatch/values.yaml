@@ -57,15 +57,14 @@ secrets: []
 runbooks:
   # -- Offers the runbooks that come with the image. Your own runbooks can include them even if this is `false`.
   builtin: true
-  # -- Your runbooks and their parts, as a map from file name to text. A file with the name of a built-in runbook replaces or extends that runbook.
-  # @schema { propertyNames: { pattern: "^[a-z][a-z0-9-]*([.]part)?[.]yaml$" }, additionalProperties: { type: string } }
+  # -- Your runbooks, parts and sections, as a map from file name to text. A file with the name of a built-in runbook replaces or extends that runbook.
+  # @schema { propertyNames: { pattern: "^[a-z][a-z0-9-]*(([.][a-z0-9-]+)?[.]part)?[.]yaml$" }, additionalProperties: { type: string } }
   extra: {}
   # -- Directories on `extraVolumes` with more of your runbooks. The chart cannot read them, so list their Kubernetes steps in `rbac.extraSteps`.
   # @schema { items: { type: string, pattern: "^/" } }
   directories: []
 
 # -- The number of pods. More than one needs `config.store.postgres`. Each pod opens `config.slack.connections` connections to Slack, and Slack allows ten in all.
-# allows ten.
 # @schema { minimum: 1 }
 replicas: 1
 

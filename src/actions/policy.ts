@@ -58,7 +58,7 @@ function usedBy({ runbooks, checks, actions }: PolicySources): readonly (Check |
 }
 
 /** Skips included runbooks: each of them is among the sources itself. */
-export function namesIn(runbook: Runbook): readonly string[] {
+function namesIn(runbook: Runbook): readonly string[] {
   const steps = [...allSteps({ runbook, included: {} }).map(({ step }) => step), ...goalSteps(runbook)];
   return [...steps.flatMap(namesOf), ...(steps.some((step) => "remedy" in step) ? [REMEDY_CHECK] : [])];
 }

@@ -1,12 +1,12 @@
-import { readFile } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { namesIn } from "../../src/actions/policy.ts";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { scratchPodGrants } from "../../src/backup/drill/pod/grants.ts";
 import { configJsonSchema } from "../../src/config/schema.ts";
 import { RestoreDrill } from "../../src/config/sections/backup/restore-drill.ts";
-import { packageRoot } from "../../src/lib/package/files.ts";
-import type { Runbook } from "../../src/runbook/schema.ts";
+import { builtinRunbooks, packageRoot } from "../../src/lib/package/files.ts";
+import type { WrittenRunbook } from "../../src/runbook/assembly/written.ts";
+import { parseFile } from "../../src/runbook/parse.ts";
 import { alertmanagerData } from "./alertmanager.ts";
 import { kubernetesNeedsData } from "./kubernetes-needs.ts";
 import { readValues, valuesSchema, withValuesTable } from "./values.ts";
@@ -14,14 +14,11 @@ import { readValues, valuesSchema, withValuesTable } from "./values.ts";
 const CHART = "helm/sealwatch";
 
 /** The generated files of the Helm chart, by their path below the repository. */
-export async function chartFiles(
-  shipped: readonly Runbook[],
-  alertmanagerExample: string,
-): Promise<readonly (readonly [string, string])[]> {
+export async function chartFiles(alertmanagerExample: string): Promise<readonly (readonly [string, string])[]> {
   const read = async (name: string): Promise<string> => await readFile(join(packageRoot, CHART, name), "utf8");
   const values = readValues(await read("values.yaml"));
   const needs = kubernetesNeedsData({
-    runbooks: shipped.map((runbook) => ({ runbook, uses: namesIn(runbook) })),
+    files: await readShippedFiles(),
     steps: [...checks.values(), ...actions.values()],
     scratchPod: scratchPodGrants({ restoreDrill: RestoreDrill.parse({ pod: { namespace: "drills" } }) }),
   });
@@ -31,4 +28,15 @@ export async function chartFiles(
     [`${CHART}/files/alertmanager.json`, alertmanagerData(alertmanagerExample)],
     [`${CHART}/files/kubernetes-needs.json`, needs],
   ];
+}
+
+async function readShippedFiles(): Promise<readonly WrittenRunbook[]> {
+  const names = (await readdir(builtinRunbooks)).filter((name) => /(?<![.]test)[.]yaml$/u.test(name)).toSorted();
+  return await Promise.all(
+    names.map(async (name) => {
+      const parsing = parseFile(name, await readFile(join(builtinRunbooks, name), "utf8"));
+      if (parsing.ok && "written" in parsing.parsed) return parsing.parsed.written;
+      throw new Error(`cannot read runbooks/${name} as a runbook or a part; check it with \`sealwatch runbook lint\``);
+    }),
+  );
 }

@@ -1,11 +1,11 @@
 import { SYNC_GRANTS } from "../../src/lib/delivery-grants.ts";
 import { SELF_HEALER_RESOURCES, type Grant, type KubernetesNeed } from "../../src/lib/kubernetes-role.ts";
-import type { Runbook } from "../../src/runbook/schema.ts";
-import { allIncludes } from "../../src/runbook/steps.ts";
+import { PART_SUFFIX } from "../../src/runbook/assembly/marks.ts";
+import { allEntries, type Entry, type WrittenRunbook } from "../../src/runbook/assembly/written.ts";
 
 type Facts = {
-  /** Each shipped runbook, with the names of the checks and actions of its own steps. */
-  readonly runbooks: readonly { readonly runbook: Runbook; readonly uses: readonly string[] }[];
+  /** Each shipped runbook, part and section as it is written, because a team can replace each file by itself. */
+  readonly files: readonly WrittenRunbook[];
   readonly steps: readonly {
     readonly name: string;
     readonly kind: "check" | "action";
@@ -16,22 +16,41 @@ type Facts = {
 };
 
 /** The data of which the chart's templates make Roles. */
-export function kubernetesNeedsData({ runbooks, steps, scratchPod }: Facts): string {
+export function kubernetesNeedsData({ files, steps, scratchPod }: Facts): string {
   const needing = new Map(
     steps.flatMap(({ name, kind, kubernetes: needs = [] }) => (needs.length === 0 ? [] : [[name, { kind, needs }]])),
   );
-  const summarize = ({ runbook, uses }: Facts["runbooks"][number]) => ({
-    uses: distinct(uses.filter((name) => needing.has(name))),
-    includes: distinct(allIncludes(runbook).map(({ include }) => include)),
-  });
+  const summarize = (file: WrittenRunbook) => {
+    const entries = allEntries([...file.steps, ...(file.onCancel?.steps ?? [])]);
+    const uses = [...entries.flatMap(usedBy), ...(file.goal ?? []).map(({ check }) => check)];
+    return {
+      uses: distinct(uses.filter((name) => needing.has(name))),
+      includes: distinct(entries.flatMap(includedBy)),
+    };
+  };
   const data = {
-    runbooks: Object.fromEntries(runbooks.map((each) => [each.runbook.id, summarize(each)])),
+    runbooks: Object.fromEntries(files.map((file) => [file.id, summarize(file)])),
     steps: Object.fromEntries(needing),
     selfHealers: SELF_HEALER_RESOURCES,
     secretDelivery: SYNC_GRANTS,
     scratchPod: scratchPod.map(({ verb, apiGroup, resource }) => ({ verb, apiGroup, resource })),
   };
   return `${JSON.stringify(data, undefined, 2)}\n`;
+}
+
+/** The checks and actions that an entry names. The template `sealwatch.readSteps` reads a team's files in the same way. */
+function usedBy(entry: Entry): readonly string[] {
+  if ("check" in entry) return [entry.check];
+  if ("wait" in entry) return [entry.wait];
+  if ("do" in entry) return [entry.do];
+  if ("manual" in entry) return entry.watch === undefined ? [] : [entry.watch.check];
+  return "steps" in entry ? [entry.stop ?? []].flat().flatMap(({ check }) => check ?? []) : [];
+}
+
+function includedBy(entry: Entry): readonly string[] {
+  if ("include" in entry) return [entry.include];
+  if ("use" in entry) return [`${entry.use}${PART_SUFFIX}`];
+  return "steps" in entry && entry.onFault !== undefined ? [entry.onFault.include] : [];
 }
 
 function distinct(names: readonly string[]): readonly string[] {

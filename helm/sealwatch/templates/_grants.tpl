@@ -7,8 +7,9 @@ the result equal to that of `sealwatch policy kubernetes`.
 {{- define "sealwatch.readSteps" -}}
 {{- $found := .found -}}
 {{- range .steps -}}
-  {{- $_ := set $found "uses" (list .check .wait .do (.watch).check (.stop).check | compact | concat $found.uses) -}}
-  {{- $_ := set $found "includes" (list .include (and .use (printf "%v.part" .use)) | compact | concat $found.includes) -}}
+  {{- $_ := set $found "uses" (list .check .wait .do (.watch).check | compact | concat $found.uses) -}}
+  {{- $_ := set $found "includes" (list .include (.onFault).include (and .use (printf "%v.part" .use)) | compact | concat $found.includes) -}}
+  {{- with .stop }}{{ include "sealwatch.readSteps" (dict "steps" (kindIs "slice" . | ternary . (list .)) "found" $found) }}{{ end -}}
   {{- include "sealwatch.readSteps" (dict "steps" .steps "found" $found) -}}
 {{- end -}}
 {{- end -}}
@@ -32,10 +33,11 @@ the result equal to that of `sealwatch policy kubernetes`.
 {{- range $file, $text := .Values.runbooks.extra -}}
   {{- $runbook := fromYaml $text -}}
   {{- with $runbook.Error -}}
-    {{- fail (printf "cannot tell what runbooks.extra.%s needs from Kubernetes: %s; check it with `sealwatch runbook lint`" $file .) -}}
+    {{- fail (printf "cannot tell what runbooks.extra.%s needs from Kubernetes: %s; check it with `sealwatch runbook lint`. Helm also needs quotes around a text with a question mark inside { } or [ ]" $file .) -}}
   {{- end -}}
   {{- $found := dict "uses" list "includes" list -}}
   {{- include "sealwatch.readSteps" (dict "steps" $runbook.steps "found" $found) -}}
+  {{- include "sealwatch.readSteps" (dict "steps" $runbook.goal "found" $found) -}}
   {{- include "sealwatch.readSteps" (dict "steps" ($runbook.onCancel).steps "found" $found) -}}
   {{- range $runbook.add }}{{ include "sealwatch.readSteps" (dict "steps" . "found" $found) }}{{ end -}}
   {{- with get $runbooks (toString $runbook.extends) -}}

@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
@@ -7,6 +8,7 @@ import { loadRunbooks } from "../../../src/app/load-settings.ts";
 import { kubernetesGrants } from "../../../src/cli/kubernetes-policy.ts";
 import { Config } from "../../../src/config/schema.ts";
 import type { Grant } from "../../../src/lib/kubernetes-role.ts";
+import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { cluster, render, type Rendered } from "./render.ts";
@@ -68,6 +70,8 @@ function runbook(id: string, steps: readonly object[], more: object = {}): Recor
   const titled = steps.map((step, index) => ({ id: `step_${index}`, title: "A step", ...step }));
   return { [`${id}.yaml`]: stringify({ id, title: "Ours", ...words, inputs, steps: titled, ...more }) };
 }
+
+const shipped = (name: string) => readFileSync(join(builtinRunbooks, name), "utf8");
 
 const selfHealing = ["argocd", "flux-helm-release", "flux-kustomization", "operator"].map((kind) => ({
   kind,
@@ -161,6 +165,55 @@ describeWith(["helm"], "the chart's Roles", () => {
       }),
     },
     {
+      name: "a block of yours that recovers from faults, with several stops and a goal",
+      values: values([cluster({ kubernetes })], {
+        builtin: false,
+        extra: runbook(
+          "ours",
+          [
+            {
+              title: undefined,
+              onFault: { include: "recover-cluster" },
+              stop: [
+                { id: "healed", check: "kubernetes.self-healing", when: "result.active.size() > 0", say: "No." },
+                { id: "down", check: "vault.cluster-nodes", when: "result.unreachable_nodes.size() > 0", say: "No." },
+              ],
+              steps: [{ id: "look", manual: "Look." }],
+            },
+          ],
+          {
+            goal: [
+              {
+                check: "kubernetes.stateful-set",
+                expect: "result.pods > 0",
+                shows: { yes: "Up.", no: "no pod runs." },
+              },
+            ],
+          },
+        ),
+      }),
+    },
+    {
+      name: "a section of yours that does more than the shipped one",
+      values: values([cluster({ kubernetes })], {
+        builtin: false,
+        extra: {
+          "high-latency.yaml": shipped("high-latency.yaml"),
+          "high-latency.host.part.yaml": shipped("high-latency.host.part.yaml").replace(
+            /^steps:\n/mu,
+            "$&  - { id: ours, check: kubernetes.self-healing }\n",
+          ),
+        },
+      }),
+    },
+    {
+      name: "your copy of a runbook that uses shipped sections",
+      values: values([cluster({ kubernetes })], {
+        builtin: false,
+        extra: { "emergency-seal.yaml": shipped("emergency-seal.yaml") },
+      }),
+    },
+    {
       name: "shipped runbooks that yours replace",
       values: values([cluster({ kubernetes })], {
         extra: {
@@ -182,6 +235,15 @@ describeWith(["helm"], "the chart's Roles", () => {
     expect(release.of("Deployment")).toMatchObject([
       { spec: { template: { spec: { automountServiceAccountToken: true } } } },
     ]);
+  });
+
+  it("are the same for copies of all shipped files, which Helm's stricter YAML parser must read", async () => {
+    const names = readdirSync(builtinRunbooks).filter((name) => /(?<![.]test)[.]yaml$/u.test(name));
+    const extra = Object.fromEntries(names.map((name) => [name, shipped(name)]));
+
+    const copied = await render(values([cluster({ kubernetes })], { builtin: false, extra }));
+
+    expect(granted(copied)).toEqual(granted(await render(values([cluster({ kubernetes })]))));
   });
 
   it("have no verb that changes anything in a read-only installation, whatever the runbooks do", async () => {
