@@ -51,6 +51,46 @@ describe("sealwatch policy kubernetes-auth", () => {
   });
 });
 
+describeWith(["openssl", "vault", "openbao"], "a second run of the AppRole script", () => {
+  it.each(["vault", "openbao"] as const)("keeps added policies, except the operator's, on %s", async (product) => {
+    await using cluster = await openBaoForTest({ product, nodes: 1 });
+    await using directory = await temporaryDirectory();
+    const node = await cluster.activeNode();
+    const at = (name: string): string => join(directory.path, name);
+    const approle = (roleId: string) => ({ method: "approle", roleId, secretId: { file: at(roleId) } });
+    await using files = await startClusterFiles({
+      clusters: [{ name: "prod", product, nodes: NODES, auth: approle("read"), operator: { auth: approle("act") } }],
+    });
+    await writeFile(at("setup.sh"), (await call(["policy", "approle-auth", "--config", files.config])).out);
+    await symlink(requireBinary(product), at(product === "vault" ? "vault" : "bao"));
+    const env = {
+      PATH: `${directory.path}:/usr/bin:/bin`,
+      HOME: directory.path,
+      VAULT_ADDR: node.address,
+      VAULT_CACERT: cluster.caFile,
+      VAULT_TOKEN: cluster.rootToken,
+    };
+    const runScript = async () => await promisify(execFile)("/bin/sh", [at("setup.sh")], { env });
+    const setPolicies = async (role: string, policies: readonly string[]) =>
+      await cluster.call(node, "POST", `auth/approle/role/${role}`, { token_policies: policies });
+    const policiesOf = async (role: string): Promise<readonly string[]> => {
+      const { body } = await cluster.call(node, "GET", `auth/approle/role/${role}`);
+      return (body as { data: { token_policies: string[] } }).data.token_policies.toSorted();
+    };
+
+    await runScript();
+    expect(await policiesOf("read")).toEqual(["sealwatch"]);
+
+    await setPolicies("read", ["sealwatch-drill", "sealwatch-snapshots", "team a"]);
+    await setPolicies("act", ["sealwatch-operator", "admin"]);
+    const { stderr } = await runScript();
+
+    expect(await policiesOf("read")).toEqual(["sealwatch", "sealwatch-drill", "team a"]);
+    expect(await policiesOf("act")).toEqual(["sealwatch-operator"]);
+    expect(stderr).toContain("sealwatch-drill");
+  });
+});
+
 describeWith(["etcd", "kube-apiserver", "openssl", "vault", "openbao"], "the printed script on real servers", () => {
   let api: KubernetesApi;
 
