@@ -58,7 +58,8 @@ export async function openReaderShell(): Promise<ReaderShell> {
   await prepare(run, [
     "node checkout/tools/build.js",
     "vault auth enable approle",
-    `vault audit enable file file_path=${join(home, "audit.log")}`,
+    "vault auth enable -path=sealwatch approle",
+    `vault audit enable -path=sealwatch file file_path=${join(home, "audit.log")}`,
     "vault token create -field=token_accessor > leaked-accessor.txt",
     "sealwatch policy investigation | vault policy write investigation -",
     "vault token create -policy=investigation -field=token > my-token",
