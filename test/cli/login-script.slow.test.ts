@@ -81,7 +81,7 @@ describeWith(["openssl", "vault", "openbao"], "a second run of the AppRole scrip
     await runScript();
     expect(await policiesOf("read")).toEqual(["sealwatch"]);
 
-    await setPolicies("read", ["sealwatch-drill", "sealwatch-snapshots", "team a"]);
+    await setPolicies("read", ["sealwatch-drill", "sealwatch-operator", "sealwatch-snapshots", "team a"]);
     await setPolicies("act", ["sealwatch-operator", "admin"]);
     const { stderr } = await runScript();
 
