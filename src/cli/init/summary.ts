@@ -1,3 +1,4 @@
+import { terminalUser } from "../../app/system.ts";
 import { packageVersion } from "../../lib/package/files.ts";
 import { table } from "../io.ts";
 import { shellWord } from "../login-script.ts";
@@ -24,6 +25,7 @@ export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags)
   const notes = [
     nodesNote(plan),
     teamNote(plan),
+    terminalNote(plan),
     listenNote(plan),
     logNote(plan),
     plan.isWatchOnly ? WATCHED_BACKUP_NOTE : BACKUP_NOTE,
@@ -38,7 +40,7 @@ export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags)
     ...(additions === undefined
       ? []
       : [
-          `Follow ${ADDITIONS_FILE}, printed above.${plan.newAuditDevice === undefined ? "" : " Do that before you start sealwatch, because enabling an audit device pages."}`,
+          `Follow ${ADDITIONS_FILE}, printed above.${plan.newAuditDevice === undefined ? "" : " Enabling the audit device raises a critical alert for 15 minutes, even if you start sealwatch afterwards."}`,
         ]),
     ...(plan.slackChannel === undefined ? [] : [SLACK_STEP]),
     ...(plan.helm === undefined ? hostSteps(plan, flags) : helmSteps(plan)),
@@ -127,6 +129,13 @@ function teamNote({ people, isWatchOnly }: Plan): string | undefined {
   if (people.length === 1)
     return "With one approver, no one checks your changes: break-glass is on. Add a second soon.";
   return people.length === 2 ? "With two approvers, a destructive call such as a seal needs both of you." : undefined;
+}
+
+/** A terminal on the host is identified by its user name, which `init` can match only to an approver of that name. */
+function terminalNote({ people, helm }: Plan): string | undefined {
+  if (helm !== undefined || people.some(({ cli }) => cli !== undefined)) return undefined;
+  const user = terminalUser();
+  return `No approver has your user name, ${user}. To start runbooks from this account, add \`cli: ${user}\` to your entry in access.people.`;
 }
 
 function listenNote({ helm, listen, target }: Plan): string | undefined {

@@ -7,6 +7,7 @@ import { promisify } from "node:util";
 import { describe, expect, it, jest } from "@jest/globals";
 import { parse } from "yaml";
 import { loadRunbooks } from "../../../src/app/load-settings.ts";
+import { terminalUser } from "../../../src/app/system.ts";
 import { impassableGates } from "../../../src/cli/impassable-gates.ts";
 import { SHIPPERS } from "../../../src/cli/init/log-shippers.ts";
 import { podsOf } from "../../../src/cli/init/read-cluster.ts";
@@ -99,6 +100,18 @@ describe("sealwatch init", () => {
       people: [{ role: "admin" }],
       breakGlass: { enabled: true },
     });
+  });
+
+  it.each([
+    { first: "someone-else", isRecognized: false },
+    { first: terminalUser(), isRecognized: true },
+  ])("names the key `cli` only if no approver is the terminal's user: %j", async ({ first, isRecognized }) => {
+    await using fixture = await startInitFixture();
+
+    const { out } = await fixture.init(["--approver", `${first},a-colleague`]);
+
+    expect((await fixture.config()).access.people[0]?.cli).toBe(isRecognized ? terminalUser() : undefined);
+    expect(out.includes(`cli: ${terminalUser()}`)).toBe(!isRecognized);
   });
 
   it("names every missing flag without a terminal, and writes nothing", async () => {
