@@ -1,7 +1,6 @@
 import { chmod, chown, copyFile, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, expect, it, jest } from "@jest/globals";
-import { terminalUser } from "../../../src/app/system.ts";
 import { findFreePorts } from "../../../src/demo/openbao/free-ports.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { AUDIT_DEVICES } from "../../../src/demo/openbao/server-config.ts";
@@ -66,7 +65,6 @@ async function openShells(
   const env = {
     PATH,
     HOME: join(root, "you"),
-    USER: terminalUser(),
     [`${variables}_ADDR`]: cluster.nodes.find(({ name }) => name !== active.name)?.address,
     [`${variables}_CACERT`]: cluster.caFile,
   };
