@@ -113,14 +113,15 @@ export const answerCommands: readonly AnswerCommand[] = [
 function approval(run: OpenRun | FinishedRun, by: Actor, given: AnswerArguments): RunRequest {
   const { phrase, breakGlass, reason } = given;
   const gateId = gateOf(run, given.gate);
-  const planHash = expandPlanHash(run, gateId, given.plan);
+  // Without a gate there is no plan. The API still requires the field, and the engine then says that no gate is open.
+  const planHash = expandPlanHash(run, gateId, given.plan) ?? "";
   return {
     type: "approve",
     runId: run.id,
     gateId,
     by,
     ...(phrase !== undefined && { phrase }),
-    ...(planHash !== undefined && { planHash }),
+    planHash,
     ...(breakGlass && { breakGlass: { reason } }),
   };
 }

@@ -150,6 +150,7 @@ export function reject(command: Command<"reject">, run: OpenRun, program: Progra
 
 function openGateOf(run: OpenRun, id: string): Gate | CommandRefusal {
   if (run.phase.name === "gate" && run.phase.gate.id === id) return run.phase.gate;
+  if (id === "") return refuse("closed", "this run has no open gate, so it needs no approval now");
   const record = run.gates.find((candidate) => candidate.gate.id === id);
   if (record === undefined) return refuse("closed", "there is no such gate");
   return refuse("closed", `this gate is closed: ${record.text ?? record.outcome}`);

@@ -77,6 +77,13 @@ describe("a colleague who has only a token", () => {
     expect(remote.out + remote.err).not.toBe("");
   });
 
+  it("gets the engine's refusal for an approval of a run that never had a gate", async () => {
+    const { out } = await as("alice", "run", "first-look", "cluster=prod");
+    const [runId = ""] = out.split(":");
+
+    expect(await as("alice", "approve", runId)).toMatchObject({ code: 2, err: expect.stringContaining("has ended") });
+  });
+
   it("is told where a command runs that needs the configuration", async () => {
     const { out, err } = await as("dave", "changes");
 

@@ -82,6 +82,13 @@ describe("a late or repeated command", () => {
     given().when(yes("dave")).thenRefused("no-such-run");
   });
 
+  it("says that no gate is open when an approval names none", () => {
+    expect(send("manual", yes("dave"), { gateId: "" })).toEqual({
+      code: "closed",
+      refused: expect.stringContaining("no open gate"),
+    });
+  });
+
   it("cannot break the lock while it is open what a call did", () => {
     expect(phasesThatTake({ type: "break-lock" })).toEqual(["planning", "gate", "held", "rechecking", "waiting"]);
   });
