@@ -1,6 +1,7 @@
 /**
  * Adds a copy button to each block of code, and to commands within advice. Quotes from a log get none (P18).
  * Plain http has no `navigator.clipboard`, so the older command is the fallback. If both fail, the text stays selected.
+ * A block does not wrap after a flag's dash, because a person who retypes the command would put a space there.
  */
 const COPY = `
 function addCopyButtons() {
@@ -12,9 +13,15 @@ function addCopyButtons() {
       document.getElementById("said").textContent = button.dataset.result = (await copy(code)) ? "Copied" : "Not copied: copy the selection";
       setTimeout(() => delete button.dataset.result, 2000);
     });
+    if (code.matches("pre") && code.children.length === 0) keepFlagsTogether(code);
     if (code.matches("pre")) code.prepend(button);
     else code.append(button);
   });
+}
+function keepFlagsTogether(block) {
+  const parts = block.textContent.split(/ (--?[a-z])/);
+  const flag = (textContent) => [" ", Object.assign(document.createElement("span"), { className: "flag", textContent })];
+  block.replaceChildren(...parts.flatMap((part, index) => (index % 2 === 0 ? part : flag(part))));
 }
 async function copy(code) {
   try {

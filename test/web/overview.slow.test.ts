@@ -16,6 +16,21 @@ const BROKEN_WORDS = `[...document.querySelectorAll("main :not(pre, code, svg *,
     return range.getClientRects().length > 1 || range.getBoundingClientRect().right > box.right + 1;
   }).map(([word]) => word))`;
 
+/** The widths of the command's block, in characters, at which a line ends with the dash of a flag. */
+const WIDTHS_THAT_SPLIT_A_FLAG = `Array.from({ length: 30 }, (_, index) => 15 + index).filter((width) => {
+  const block = document.querySelector(".next pre");
+  block.style.width = width + "ch";
+  const walker = document.createTreeWalker(block, NodeFilter.SHOW_TEXT);
+  const tops = [];
+  while (walker.nextNode()) for (let at = 0; at < walker.currentNode.length; at++) {
+    const range = new Range();
+    range.setStart(walker.currentNode, at);
+    range.setEnd(walker.currentNode, at + 1);
+    tops.push([...range.getClientRects()].at(-1)?.top);
+  }
+  return [...block.textContent.matchAll(/ -[a-z]/g)].some(({ index }) => tops[index + 1] !== tops[index + 2]);
+})`;
+
 async function liveUpdate(page: Page): Promise<void> {
   await page.evaluate(`document.querySelector("main").classList.add("old")`);
   await page.locator("main:not(.old)").waitFor();
@@ -71,6 +86,16 @@ describeWith(["chromium"], "the overview and the incidents in a browser", () => 
     await page.locator("#gaps-staging summary").click();
     expect(await copyAndPaste("#gaps-staging")).toBe("sealwatch doctor");
     expect(faults).toEqual([]);
+    await page.close();
+  });
+
+  it("wraps no command between a flag's dash and its name", async () => {
+    await using web = await serveFleet(THREE);
+    const { page } = await openPage(browser, web.address, PHONE);
+    await page.goto(web.address);
+    await liveUpdate(page);
+    expect(COMMAND).toMatch(/ -[a-z]/u);
+    expect(await page.evaluate(WIDTHS_THAT_SPLIT_A_FLAG)).toEqual([]);
     await page.close();
   });
 

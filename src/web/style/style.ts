@@ -23,6 +23,7 @@ section{background:var(--card);border:1px solid var(--line);border-radius:.75rem
 code,pre{font:.875em/1.45 ui-monospace,SFMono-Regular,Menlo,Consolas,monospace;background:var(--code);border-radius:.4rem}
 code{padding:.08em .3em}
 pre{display:flow-root;padding:.55rem .7rem;margin:.4rem 0;border:1px solid var(--line);white-space:pre-wrap;user-select:all}
+pre .flag{white-space:nowrap}
 pre.preview{user-select:auto;color:var(--soft)}
 .soft{color:var(--soft);font-size:.875rem}
 .chip,.banner{color:var(--tone);background:var(--tint)}
