@@ -4,8 +4,10 @@ import type { Actor } from "../../people/access/person.ts";
 import type { Session } from "../../people/identity/sessions.ts";
 import { timeTag } from "./text.ts";
 
-export function accountPage({ name, role, groups, standing }: Actor, { identity, expiresAt }: Session): Page {
-  const noRole = html`None. Ask the person who maintains sealwatch's configuration to list you with <code>oidc: ${identity.subject}</code>.`;
+export function accountPage({ id, name, role, groups, standing }: Actor, { identity, expiresAt }: Session): Page {
+  const isListed = id === name;
+  const fix = isListed ? "give you a role" : html`list you with <code>oidc: ${identity.subject}</code>`;
+  const noRole = html`None. Ask the person who maintains sealwatch's configuration to ${fix}.`;
   const body = html`<h1>You are ${name}</h1>
     ${standing?.untold.map((clause) => html`<p class="banner warn">Note: ${clause}.</p>`)}
     <section><dl>
