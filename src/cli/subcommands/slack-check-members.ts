@@ -19,11 +19,10 @@ export function evaluateMembers(config: Settings, exam: SlackCheckResults): Read
 function evaluateChannel(channel: string, config: Settings, exam: SlackCheckResults): Verdict {
   const members = exam.members.get(channel) ?? { error: "no response" };
   if (!("value" in members)) {
-    const why =
-      "needed" in members
-        ? `to see who is outside the channel, add the optional scope ${members.needed}`
-        : members.error;
-    return ok(`not checked: ${why}${config.slack.directMessages === false ? MEMBERS_ONLY : ""}`);
+    if (!("needed" in members))
+      return warning(`not checked: ${members.error}`, "correct the bot token or the channel, and run this check again");
+    const advice = config.slack.directMessages === false ? MEMBERS_ONLY : "";
+    return ok(`not checked: to see who is outside the channel, add the optional scope ${members.needed}${advice}`);
   }
   const { needed, unknown } = neededPeople(config, exam);
   const absent = needed.filter(({ id }) => !members.value.includes(id));

@@ -49,3 +49,11 @@ it("neither fails nor warns without the optional scope", async () => {
   const seen = expect.stringMatching(/^not checked.*channels:read/u);
   expect(await check([], RELEASED_SCOPES)).toEqual({ code: 0, faults: 0, seen });
 });
+
+it("does not call the members fine if Slack refuses to list them", async () => {
+  await using files = await startSlackFiles({ env: { BOT: "xoxb-revoked" } });
+
+  const rows = JSON.parse((await files.run("check", "--json")).out) as readonly CheckRow[];
+
+  expect(rows.find((row) => row.check === "members")).toMatchObject({ level: "warning" });
+});
