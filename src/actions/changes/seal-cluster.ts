@@ -179,7 +179,8 @@ function beyondReach({ members, entry }: Topology): string[] {
 }
 
 function describeWithoutRaft(topology: Topology, beyond: readonly string[]): string {
-  if (beyond.length === 0) return `${describeVoters(topology)}; every node can be reached: the cluster stops.`;
+  if (beyond.length === 0)
+    return `${describeVoters(topology)}; every node can be reached; the seal will stop the cluster.`;
   return `${describeVoters(topology)}; not to be sealed from here: ${beyond.join(", ")}. Warning: one unsealed node can serve alone, so stop each of these on its machine.`;
 }
 
@@ -192,7 +193,7 @@ function describeWithRaft(topology: Topology, beyond: readonly string[], onlyLea
   const reach = beyond.length === 0 ? "every voter can be reached" : `not to be sealed from here: ${beyond.join(", ")}`;
   const end = canElect(topology, beyond)
     ? "these can keep serving without the others: stop their processes first"
-    : "quorum is lost: the cluster stops";
+    : "the seal will stop the cluster";
   return `${voters} ${counted}, ${needed} needed to serve; ${reach}; ${end}.${left}`;
 }
 

@@ -1,3 +1,4 @@
+import { formatCount } from "../../actions/sentence.ts";
 import { HASH_PREFIX } from "../../audit-log/audit-record.ts";
 import type { ValuesSeen } from "../../audit-log/hash-values.ts";
 import type { FlawKind } from "../../audit-log/read-entries.ts";
@@ -56,7 +57,7 @@ export function renderResultJson(result: SearchResult): unknown {
 
 function summary({ actors, requests, errors, lines, sources }: LogSearchResult): string {
   const files = sources.map(({ name, bytes }) => `${name} (${bytes} bytes)`).join(", ");
-  return `${requests} requests by ${actors.length} actors, ${errors} of them refused or failed, in ${lines} lines of ${files}`;
+  return `${formatCount(requests, "request")} by ${formatCount(actors.length, "actor")}, ${errors} of them refused or failed, in ${lines} lines of ${files}`;
 }
 
 function rowOf(actor: Actor): readonly string[] {

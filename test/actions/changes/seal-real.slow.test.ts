@@ -85,7 +85,7 @@ describeWith(["openbao", "openssl"], "sealing on a real OpenBao cluster", () => 
     const facts = await seal.preconditions();
     expect(broken(facts)).toEqual([]);
     expect(textOf(facts, "stops")).toBe(
-      "3 voters, 2 needed to serve; every voter can be reached; quorum is lost: the cluster stops.",
+      "3 voters, 2 needed to serve; every voter can be reached; the seal will stop the cluster.",
     );
     await fixture.whileLying(SEAL, async () => {
       expect(await seal.perform()).toMatchObject({ not_sealed: [] });
