@@ -1,4 +1,4 @@
-/* Started by run.ts inside the cluster, in an empty directory: uses sealwatch beside three servers, as it says to. */
+/* Started by run.ts inside the cluster: uses sealwatch beside three servers, as it says to. */
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { startReleaseTarget } from "../package/release-target.ts";
@@ -17,6 +17,7 @@ import {
   RELEASE,
   serversChart,
   statefulSet,
+  workDirectory,
 } from "./setting.ts";
 import { attend, eventually, portForward, shell, type Reaction } from "./shell.ts";
 
@@ -37,6 +38,9 @@ async function crashLoop(pod: string): Promise<void> {
   await shell(`${KUBECTL} delete pod ${pod}`);
   await eventually(`${KUBECTL} get pod ${pod} | grep CrashLoopBackOff`);
 }
+
+// The imports have read the manuals from the current directory, which was the checkout.
+process.chdir(workDirectory);
 
 await using target = await startReleaseTarget();
 const published = await check("the release is published", async () => await publish(target));

@@ -51,9 +51,17 @@ await shell(`cd ${packageRoot}/.cache/release && npm_config_prefix=${work} ${doc
 
 const clients = (["helm", "kubectl", product] as const).map((tool) => dirname(requireBinary(tool)));
 const tools = [join(work, "bin"), dirname(process.execPath), join(CACHE, "whole-cluster/bin"), ...clients];
-const checks = [process.execPath, join(import.meta.dirname, "checks.ts"), product, seal, resolve(chart), ...versions];
+const checks = [
+  process.execPath,
+  join(import.meta.dirname, "checks.ts"),
+  product,
+  seal,
+  resolve(chart),
+  ...versions,
+  work,
+];
 const { status } = spawnSync(join(import.meta.dirname, "with-cluster"), [archives, ...checks], {
-  cwd: work,
+  cwd: packageRoot,
   env: { ...process.env, PATH: [...tools, process.env["PATH"]].join(delimiter) },
   stdio: "inherit",
 });

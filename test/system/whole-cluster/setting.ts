@@ -1,5 +1,6 @@
 /* What run.ts has chosen for this run, and the names that follow from it. */
-export const [, , product = "", seal = "", serversChart = "", oldVersion = "", newVersion = ""] = process.argv;
+export const [, , product = "", seal = "", serversChart = "", oldVersion = "", newVersion = "", workDirectory = ""] =
+  process.argv;
 
 export const binary = product === "vault" ? "vault" : "bao";
 
