@@ -9,6 +9,7 @@ import { binary, isTransit, NAMESPACE, scheme, statefulSet } from "./setting.ts"
 import { documented, portForward, shell } from "./shell.ts";
 
 export const IN_SEALWATCH = "kubectl --namespace sealwatch exec deployment/sealwatch --";
+const EVENTS = "kubectl --namespace sealwatch get events";
 const STEPS_FILE = "init.txt";
 
 /** The command with these words among those that `init` printed. */
@@ -17,9 +18,9 @@ export async function printedByInit(words: string): Promise<string> {
   return commands.find((each) => each.includes(words)) ?? assert.fail(`init printed no \`${words}\``);
 }
 
-/** This cluster has no Prometheus operator. */
+/** This cluster has no Prometheus operator. helm does not say why a pod is not ready, so a failure lists the events. */
 const helm = async (line: string, { chart }: Published): Promise<string> =>
-  await shell(`${line.replace("CHART", chart)} ${await printedByInit("--set")}`);
+  await shell(`${line.replace("CHART", chart)} ${await printedByInit("--set")} || { ${EVENTS}; exit 1; }`);
 
 /** The registry asks for a password, as that of a private repository does. */
 async function addPullSecret(): Promise<void> {

@@ -12,10 +12,10 @@ export async function publish({ env, github, registry, caFile, loginFile }: Rele
   Object.assign(process.env, env, { HELM_REGISTRY_CONFIG: loginFile, HELM_CACHE_HOME: resolve("helm-cache") });
   await shell(join(packageRoot, ".ci/publish"));
 
-  // with-cluster tells containerd to read this folder, which it does at each pull.
+  // with-cluster tells containerd to read this folder, which it does at each pull. Version 1.6 needs a `host` table.
   const folder = join(process.env["REGISTRY_SETTINGS"] ?? "", registry);
   await mkdir(folder, { recursive: true });
-  await writeFile(join(folder, "hosts.toml"), `server = "https://${registry}"\nca = "${caFile}"\n`);
+  await writeFile(join(folder, "hosts.toml"), `[host."https://${registry}"]\nca = "${caFile}"\n`);
 
   const notes = github.releases.find(({ draft }) => !draft)?.body ?? "";
   const [image = "", chart = "", pinnedImage = ""] = ["Image", "Chart", "Image by digest"].map(
