@@ -86,13 +86,16 @@ await check("sealed-node brings back a leader that was sealed, and touches no ot
 
 if (isTransit)
   await check("sealed-node quotes why a pod exits while the KMS denies access, and sees it return", async () => {
+    // A standby, because a leader that is elected without its KMS reports that failure for ten minutes.
+    const leader = await activePod();
+    const standby = leader === pods[1] ? pods[2] : pods[1];
     await setKmsAccess("deny");
-    await crashLoop(pods[1]);
+    await crashLoop(standby);
     const before = await podIds();
     assert.match(await attend(`${SEALWATCH} status`, []), /exited.*permission denied/u);
     const keyOwner: Reaction = [/check the token's expiry and policy/u, async () => await setKmsAccess("update")];
 
-    const shown = await carryOut(`sealed-node ${pods[1]}`, [...testsKms(pods[0]), keyOwner]);
+    const shown = await carryOut(`sealed-node ${standby}`, [...testsKms(leader), keyOwner]);
 
     assert.match(shown, /permission denied/u);
     assert.deepEqual(await replacedSince(before), []);
@@ -164,6 +167,7 @@ await check("the pod never restarted under its memory limit, and a new one has t
   await shell("kubectl --namespace sealwatch rollout restart deployment/sealwatch");
   await shell("kubectl --namespace sealwatch rollout status deployment/sealwatch");
   using _forward = await portForward(await printedByInit("port-forward"));
-  const runs = await shell((await printedByInit("sealwatch runs")).replace("NAME", "secrets/bob"));
+  const status = await printedByInit("--id-token-file");
+  const runs = await shell(status.replace("sealwatch status", "sealwatch runs").replace("NAME", "secrets/bob"));
   assert.match(runs, /upgrade +prod +resolved.*lost-peer +prod +resolved.*sealed-node +prod +resolved/su);
 });
