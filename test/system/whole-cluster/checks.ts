@@ -93,7 +93,9 @@ if (isTransit)
     await crashLoop(standby);
     const before = await podIds();
     assert.match(await attend(`${SEALWATCH} status`, []), /exited.*permission denied/u);
-    const keyOwner: Reaction = [/check the token's expiry and policy/u, async () => await setKmsAccess("update")];
+    // The first form appears once the leader has noticed the failure too.
+    const asksForAccess = /check the token's expiry and policy|Every start fails .* The KMS refuses this node/u;
+    const keyOwner: Reaction = [asksForAccess, async () => await setKmsAccess("update")];
 
     const shown = await carryOut(`sealed-node ${standby}`, [...testsKms(leader), keyOwner]);
 
