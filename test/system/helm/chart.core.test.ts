@@ -539,7 +539,7 @@ describeWith(["helm"], "the chart under the real helm", () => {
 
       expect(text).toMatch(/kubectl --namespace default exec -it deployment\/\S+ -- sealwatch status/u);
       expect(text).toContain("Everyone who does this is the same person to sealwatch");
-      expect(text).toContain("cannot be opened from terminals in the pod");
+      expect(text).toContain("--id-token-file");
     });
 
     it("warn when the ServiceMonitor is not set up for a web configuration", async () => {
