@@ -98,7 +98,7 @@ export function loginScript(settings: Settings, { account, clusterId }: ScriptOp
     head(clusters[0]?.name ?? "", program),
     ...(clusterId === undefined || clusterId === "" ? [] : [clusterGuard(clusterId, program)]),
     account === undefined ? approleFunctions(program, isMovable) : kubernetesFunctions(program),
-    addedPoliciesFunction(program),
+    drillPolicyFunction(program),
     ...roles.flatMap((logins) => roleCommands(settings, logins, account)),
   ]
     .join("\n")
@@ -124,8 +124,7 @@ function roleCommands(
   const mount = login.mount.replaceAll(/^\/+|\/+$/gu, "");
   const path = shellWord(`auth/${mount}/role/${role}`);
   const needed = [...new Set(logins.map((each) => each.part))];
-  // The operator's role gets only its own policy, so that its login can do nothing but mint tokens.
-  const added = part === "operator" ? "" : `"$(added_policies ${path})"`;
+  const drillPolicy = needed.includes("all") && part !== "operator" ? `"$(drill_policy ${path})"` : "";
   const fields = [
     ...(account === undefined
       ? []
@@ -134,7 +133,7 @@ function roleCommands(
           `bound_service_account_namespaces=${account.namespace}`,
           `audience=${shellWord(account.audience)}`,
         ]),
-    `token_policies=${needed.map((each) => POLICY_NAMES[each]).join(",")}${added}`,
+    `token_policies=${needed.map((each) => POLICY_NAMES[each]).join(",")}${drillPolicy}`,
     part === "operator" ? OPERATOR_TOKEN : renewableToken(needed.includes("all") && isReadOnly(settings.config)),
   ];
   return [
@@ -187,15 +186,13 @@ esac
 `;
 }
 
-/** The shell function that lets a role keep the policies that an administrator added, such as `sealwatch-drill`. */
-function addedPoliciesFunction(program: string): string {
-  return `# Prints the policies that were added to a role by hand, each after a comma, so that the role keeps them.
-added_policies() {
-  ${program} read -format=json -field=token_policies "$1" 2>/dev/null | while IFS='"' read -r _ name _; do
-    case $name in ''|${Object.values(POLICY_NAMES).join("|")}) continue ;; esac
-    echo "$1 keeps the policy $name, which was added by hand." >&2
-    printf ',%s' "$name"
-  done
+/** The manual has an administrator add this one policy by hand. A role loses any other policy that was added. */
+function drillPolicyFunction(program: string): string {
+  return `# Lets a role keep the policy for restore drills, if it has that policy.
+drill_policy() {
+  case "$(${program} read -format=json -field=token_policies "$1" 2>/dev/null)" in
+    *'"sealwatch-drill"'*) printf ,sealwatch-drill ;;
+  esac
 }
 `;
 }

@@ -52,7 +52,7 @@ describe("sealwatch policy kubernetes-auth", () => {
 });
 
 describeWith(["openssl", "vault", "openbao"], "a second run of the AppRole script", () => {
-  it.each(["vault", "openbao"] as const)("keeps added policies, except the operator's, on %s", async (product) => {
+  it.each(["vault", "openbao"] as const)("keeps only the monitoring role's drill policy, on %s", async (product) => {
     await using cluster = await openBaoForTest({ product, nodes: 1 });
     await using directory = await temporaryDirectory();
     const node = await cluster.activeNode();
@@ -82,12 +82,11 @@ describeWith(["openssl", "vault", "openbao"], "a second run of the AppRole scrip
     expect(await policiesOf("read")).toEqual(["sealwatch"]);
 
     await setPolicies("read", ["sealwatch-drill", "sealwatch-operator", "sealwatch-snapshots", "team a"]);
-    await setPolicies("act", ["sealwatch-operator", "admin"]);
-    const { stderr } = await runScript();
+    await setPolicies("act", ["sealwatch-operator", "sealwatch-drill", "admin"]);
+    await runScript();
 
-    expect(await policiesOf("read")).toEqual(["sealwatch", "sealwatch-drill", "team a"]);
+    expect(await policiesOf("read")).toEqual(["sealwatch", "sealwatch-drill"]);
     expect(await policiesOf("act")).toEqual(["sealwatch-operator"]);
-    expect(stderr).toContain("sealwatch-drill");
   });
 });
 

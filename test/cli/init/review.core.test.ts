@@ -117,9 +117,7 @@ describe("init --watch-only", () => {
       const writing = script.match(/^path .*"(?:create|update|patch|delete)".*/gmu) ?? [];
       expect(writing).toEqual(UPDATES.map((path) => `path "${path}" { capabilities = ["update"] }`));
       expect(script).toContain("token_no_default_policy=true");
-      // This line names the policies that a role loses when the script runs again.
-      const dropsPolicies = /^ +case \$name in [\w'|-]+\) continue ;; esac$/mu;
-      expect(script.replace(dropsPolicies, "")).not.toMatch(/sealwatch-operator|raft\/snapshot/u);
+      expect(script).not.toMatch(/sealwatch-operator|raft\/snapshot/u);
     }
     expect(codeIn(sectionOf(files["REVIEW.md"], "What sealwatch can read"))).toEqual(expect.arrayContaining(UPDATES));
     expect(codeIn(sectionOf(files["REVIEW.md"], "What sealwatch can change"))).toEqual([]);
