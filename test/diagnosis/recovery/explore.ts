@@ -38,10 +38,14 @@ export type Search = Setup & {
 
 /** A model and the values that depend only on it. Many positions share a model, so these values are computed once. */
 type KnownModel = {
-  readonly id: number;
   readonly model: Model;
   readonly state: RecoveryState;
   readonly evaluation: Evaluation | undefined;
+  /**
+   * For each history's id, with how many faults left this model was explored. One Map for all models would not do,
+   * because a Map holds at most 2^24 entries.
+   */
+  readonly explored: Map<number, number>;
   /** The distinct models that one more fault leads to, each with the name of such a fault. */
   afterFault?: ReadonlyMap<KnownModel, string>;
 };
@@ -56,7 +60,7 @@ const MAX_STEPS = 80;
  */
 export function explore(search: Search): { readonly states: number; readonly kinds: ReadonlySet<StepKind> } {
   const { intent = {} } = search;
-  const explored = new Map<string, number>();
+  const historyIds = new Map<string, number>();
   const kinds = new Set<StepKind>();
   const models = new Map<string, KnownModel>();
   const path: string[] = [];
@@ -66,9 +70,14 @@ export function explore(search: Search): { readonly states: number; readonly kin
     if (!models.has(key)) {
       const evaluation = search.diagnosed ? diagnose(model) : undefined;
       const state = evaluation ? recoveryStateOf(evaluation) : observe(model);
-      models.set(key, { id: models.size, model, state, evaluation });
+      models.set(key, { model, state, evaluation, explored: new Map() });
     }
     return models.get(key);
+  };
+  const idOf = (history: History): number => {
+    const key = hash("sha1", JSON.stringify(history), "base64");
+    if (!historyIds.has(key)) historyIds.set(key, historyIds.size);
+    return historyIds.get(key);
   };
   const afterFault = (known: KnownModel): ReadonlyMap<KnownModel, string> =>
     (known.afterFault ??= new Map(
@@ -88,7 +97,8 @@ export function explore(search: Search): { readonly states: number; readonly kin
   const visit = (event: string, reach: () => Position, faultsLeft: number): void => {
     if (path.push(event) > MAX_STEPS) throw new Error("loop");
     const position = reach();
-    const key = hash("sha1", position.known.id + JSON.stringify(position.history), "base64");
+    const { explored } = position.known;
+    const key = idOf(position.history);
     if ((explored.get(key) ?? -1) < faultsLeft) {
       expand(position, faultsLeft);
       explored.set(key, faultsLeft);
@@ -123,7 +133,7 @@ export function explore(search: Search): { readonly states: number; readonly kin
   } catch (error) {
     throw new Error(`${error.message}: ${path.slice(0, 40).join(" → ")}`, { cause: error });
   }
-  return { states: explored.size, kinds };
+  return { states: models.values().reduce((sum, { explored }) => sum + explored.size, 0), kinds };
 }
 
 function startsLostNode(model: Model, { kind, subject, nodes }: RecoveryStep): boolean {
