@@ -99,7 +99,8 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
 };
 
 /** The steps whose purpose is to take the cluster down, or that work on one that was taken down. */
-const OUTAGES = /^(?:emergency-seal |rebuild-from-snapshot halt|rollback-upgrade (?:stop_all|halt|reopen)$)/u;
+const OUTAGES =
+  /^(?:emergency-seal |rebuild-from-snapshot (?:halt|stop_all$)|rollback-upgrade (?:stop_all|stop_again|halt|reopen)$)/u;
 
 /**
  * Matches the recovery loop's `stop` step before `peers.json`, under any prefix. It does not match a `stop` in a loop
