@@ -27,9 +27,9 @@ export type Io = {
   /**
    * Adds the `--server` and `--id-token-file` that the user typed to the commands in a text, so that they work as
    * printed. Absent if the user typed neither flag. Use it only on sealwatch's own advice, never on quoted logs or
-   * notes.
+   * notes. Commands for another person get no token file, because they would then act as the user.
    */
-  readonly completeCommands?: (text: string) => string;
+  readonly completeCommands?: (text: string, isForOthers?: boolean) => string;
   /** The width of the terminal that a stream goes to; undefined if it is piped. */
   readonly columns?: (stream: "out" | "err") => number | undefined;
 };
@@ -39,8 +39,8 @@ export const EXIT = { fine: 0, failed: 1, badInput: 2 } as const;
 export type Advising = Pick<Io, "completeCommands">;
 
 /** Applies `io.completeCommands` to the text, if this terminal has that function. */
-export function completeCommands(io: Advising, text: string): string {
-  return io.completeCommands?.(text) ?? text;
+export function completeCommands(io: Advising, text: string, isForOthers = false): string {
+  return io.completeCommands?.(text, isForOthers) ?? text;
 }
 
 export function createTerminal(): Io {

@@ -95,11 +95,13 @@ async function withTypedFlags(io: Io, command: Command): Promise<Io> {
     import("./remote/server-api.ts"),
   ]);
   const { server = "", idTokenFile = "" } = command.optsWithGlobals<AnyOptions>();
-  const flags = [
-    ...(isTyped(command, "server") ? [`--server ${shellWord(serverUrl(server))}`] : []),
-    ...(isTyped(command, "idTokenFile") ? [`--id-token-file ${shellWord(idTokenFile)}`] : []),
-  ].join(" ");
-  return flags === "" ? io : { ...io, completeCommands: (text) => addFlags(programOf(command), flags, text) };
+  const serverFlag = isTyped(command, "server") ? [`--server ${shellWord(serverUrl(server))}`] : [];
+  const tokenFlag = isTyped(command, "idTokenFile") ? [`--id-token-file ${shellWord(idTokenFile)}`] : [];
+  const completeCommands = (text: string, isForOthers = false): string => {
+    const flags = [...serverFlag, ...(isForOthers ? [] : tokenFlag)];
+    return flags.length === 0 ? text : addFlags(programOf(command), flags.join(" "), text);
+  };
+  return serverFlag.length + tokenFlag.length === 0 ? io : { ...io, completeCommands };
 }
 
 export function prefersConfig(command: Command): boolean {

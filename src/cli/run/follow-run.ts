@@ -109,10 +109,10 @@ async function print(
     for (const key of printed.stateKeys) if (!stateKeys.includes(key)) printed.keys.delete(key);
     printed.stateKeys = stateKeys;
   }
-  for (const { key, lines, isQuote } of rendered) {
+  for (const { key, lines, isQuote, isForOthers } of rendered) {
     if (printed.keys.has(key)) continue;
     printed.keys.add(key);
-    for (const line of lines) io.out(isQuote ? line : completeCommands(io, line));
+    for (const line of lines) io.out(isQuote ? line : completeCommands(io, line, isForOthers));
   }
 }
 

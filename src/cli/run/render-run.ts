@@ -46,8 +46,14 @@ type RenderOptions = Pick<ScreenContext, "blocker" | "findRunbook"> & {
   readonly next?: NextAction | undefined;
 };
 
-/** `isState`: the lines describe the current state, not a past event. `isQuote`: a person wrote them. */
-type RenderedLine = RunLine & { readonly isState?: true; readonly isQuote?: true };
+type RenderedLine = RunLine & {
+  /** The lines describe the current state, not a past event. */
+  readonly isState?: true;
+  /** A person wrote the lines. */
+  readonly isQuote?: true;
+  /** The commands in the lines are for another person to run. */
+  readonly isForOthers?: boolean;
+};
 
 /** Renders the run so far. Steps whose key is in `printed` are skipped, because a run may have a thousand. */
 export function renderRun(
@@ -183,15 +189,16 @@ export function requestLines(run: AnyRun, gate: Gate): readonly string[] {
   ].map((text) => `    ${cleanText(text)}`);
 }
 
-function renderGate(record: GateRecord, run: AnyRun, render: RenderText): readonly RunLine[] {
+function renderGate(record: GateRecord, run: AnyRun, render: RenderText): readonly RenderedLine[] {
   const { gate, outcome, text } = record;
   const view = viewGate(gate);
   const from = gate.groups.length === 0 ? "" : ` of ${gate.groups.join(" or ")}`;
   const who = gate.notTheStarter
     ? ", not from the starter or the person in charge; another person runs"
     : `; the starter${gate.groups.length === 0 ? "" : ", if in that group,"} may agree, or any other responder`;
-  const request: RunLine = {
+  const request: RenderedLine = {
     key: `gate:${gate.id}`,
+    isForOthers: gate.notTheStarter,
     lines: [
       ...gateLines(view),
       ...requestLines(run, gate),
