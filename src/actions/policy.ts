@@ -4,7 +4,8 @@ import { REMEDY_CHECK } from "../lib/manual-remedy.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { mergePolicy, type PolicyRule } from "../lib/vault-policy.ts";
 import { goalSteps } from "../runbook/goal.ts";
-import type { Runbook, Step } from "../runbook/schema.ts";
+import type { Runbook } from "../runbook/schema.ts";
+import { calledBy } from "../runbook/scope.ts";
 import { allSteps } from "../runbook/steps.ts";
 import type { Action, Check } from "./action.ts";
 import { PERMITTED_POLICY } from "./shared/preconditions.ts";
@@ -60,15 +61,10 @@ function usedBy({ runbooks, checks, actions }: PolicySources): readonly (Check |
 /** Skips included runbooks: each of them is among the sources itself. */
 function namesIn(runbook: Runbook): readonly string[] {
   const steps = [...allSteps({ runbook, included: {} }).map(({ step }) => step), ...goalSteps(runbook)];
-  return [...steps.flatMap(namesOf), ...(steps.some((step) => "remedy" in step) ? [REMEDY_CHECK] : [])];
-}
-
-function namesOf(step: Step): string[] {
-  if ("check" in step) return [step.check];
-  if ("wait" in step) return [step.wait];
-  if ("do" in step) return [step.do];
-  if ("manual" in step && step.watch !== undefined) return [step.watch.check];
-  return [];
+  return [
+    ...steps.flatMap((step) => calledBy(step)?.name ?? []),
+    ...(steps.some((step) => "remedy" in step) ? [REMEDY_CHECK] : []),
+  ];
 }
 
 function unknownName(runbook: Runbook, name: string, known: ReadonlyMap<string, unknown>): never {

@@ -2,6 +2,7 @@ import { SYNC_GRANTS } from "../../src/lib/delivery-grants.ts";
 import { SELF_HEALER_RESOURCES, type Grant, type KubernetesNeed } from "../../src/lib/kubernetes-role.ts";
 import { PART_SUFFIX } from "../../src/runbook/assembly/marks.ts";
 import { allEntries, type Entry, type WrittenRunbook } from "../../src/runbook/assembly/written.ts";
+import { calledBy } from "../../src/runbook/scope.ts";
 
 type Facts = {
   /** Each shipped runbook, part and section as it is written, because a team can replace each file by itself. */
@@ -40,11 +41,9 @@ export function kubernetesNeedsData({ files, steps, scratchPod }: Facts): string
 
 /** The checks and actions that an entry names. The template `sealwatch.readSteps` reads a team's files in the same way. */
 function usedBy(entry: Entry): readonly string[] {
-  if ("check" in entry) return [entry.check];
-  if ("wait" in entry) return [entry.wait];
-  if ("do" in entry) return [entry.do];
-  if ("manual" in entry) return entry.watch === undefined ? [] : [entry.watch.check];
-  return "steps" in entry ? [entry.stop ?? []].flat().flatMap(({ check }) => check ?? []) : [];
+  if ("steps" in entry) return [entry.stop ?? []].flat().flatMap(({ check }) => check ?? []);
+  if ("use" in entry || "point" in entry) return [];
+  return [calledBy(entry)?.name ?? []].flat();
 }
 
 function includedBy(entry: Entry): readonly string[] {
