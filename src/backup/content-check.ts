@@ -101,9 +101,14 @@ function contentKindOf(headAndTail: HeadAndTail | undefined): ContentKind {
   }
   const text = new TextDecoder("latin1").decode(first.subarray(0, 16));
   // What `curl -o` saves when the server or a proxy refuses the request.
-  if (/^\s*(?:\{"errors"|<)/u.test(text)) return "error";
+  if (/^\s*(?:\{"errors"|<)/u.test(text) && !isBinary(first)) return "error";
   const isArmored = /^(?:-----BEGIN|age-encryption|Salted__)/u.test(text);
   return !isArmored && /^[\t\n\r\u0020-\u007E]+$/u.test(text) ? "text" : "other";
+}
+
+/** Encrypted data can begin with any byte, even `<`. Unlike text in any language, it soon has a control character. */
+function isBinary(bytes: Uint8Array): boolean {
+  return bytes.some((byte) => byte < 0x09);
 }
 
 /** Such as a database dump, whose length says nothing. False if its beginning cannot be unpacked. */

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";
 import { createContentCheck, FIRST_BYTES, LAST_BYTES } from "../../src/backup/content-check.ts";
@@ -39,6 +40,11 @@ describe("what is in a backup", () => {
     { name: "half of one", contents: [HALF, SNAPSHOT], flaws: ["cut-off", undefined] },
     { name: "a refusal that was saved as a snapshot", contents: [REFUSED], flaws: ["no-snapshot"] },
     { name: "a page of HTML", contents: [Buffer.from("<html>Bad Gateway</html>")], flaws: ["no-snapshot"] },
+    {
+      name: "a page in another language",
+      contents: [Buffer.from("\r\n<h1>Überlastet</h1>")],
+      flaws: ["no-snapshot"],
+    },
     { name: "half of one, with no whole one to compare", contents: [HALF], flaws: ["unknown-format"] },
     {
       name: "other text",
@@ -68,6 +74,13 @@ describe("what is in a backup", () => {
     const signed = Buffer.concat([SNAPSHOT, Buffer.from("signature")]);
     const { flaws } = await flawsOf([signed, Buffer.from("-- a plain dump"), REFUSED, SNAPSHOT], { isOpaque: true });
     expect(flaws).toEqual(["unknown-format", "unknown-format", "no-snapshot", undefined]);
+  });
+
+  it.each([true, false])("is no error page for the first byte of its ciphertext (opaque: %s)", async (isOpaque) => {
+    const ciphertext = createHash("shake256", { outputLength: 2000 }).digest();
+    const contents = Array.from({ length: 256 }, (_, byte) => Buffer.concat([Buffer.of(byte), ciphertext]));
+    const { flaws } = await flawsOf(contents, { isOpaque });
+    expect(new Set(flaws)).toEqual(new Set(["unknown-format"]));
   });
 
   it("is read once, and only in every twelfth listing where we may only list", async () => {
