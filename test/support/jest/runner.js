@@ -1,6 +1,6 @@
 import { relative } from "node:path";
 import TestRunner from "jest-runner";
-import { committedDurations, formatRemaining, recordedDurations } from "../results/durations.ts";
+import { formatRemaining, knownDurations } from "../results/durations.ts";
 import { passedFiles, readRecords, settingsDigest } from "../results/records.ts";
 import { tierOf } from "../tiers.ts";
 
@@ -61,7 +61,7 @@ export default class Runner extends TestRunner {
 
   #reportProgress(tests, { oneProduct }) {
     const { rootDir, maxWorkers } = this._globalConfig;
-    const durations = { ...committedDurations(rootDir), ...recordedDurations(readRecords(rootDir), oneProduct) };
+    const durations = knownDurations(rootDir, oneProduct);
     const remaining = new Set(tests.map(({ path }) => path));
     const report = () => {
       const files = [...remaining].map((path) => ({

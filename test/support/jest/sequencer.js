@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { relative } from "node:path";
-import { committedDurations, distribute, expectedSeconds, recordedDurations } from "../results/durations.ts";
-import { readRecords } from "../results/records.ts";
+import { committedDurations, distribute, expectedSeconds, knownDurations } from "../results/durations.ts";
+import { tierOf } from "../tiers.ts";
 
 /** Starts the longest files first. If a long file started last, all other workers would sit idle until it ended. */
 // oxlint-disable-next-line no-default-export -- Jest takes the default export
@@ -13,8 +13,7 @@ export default class Sequencer {
   }
 
   sort(tests) {
-    const durations = { ...committedDurations(this.#root), ...recordedDurations(readRecords(this.#root), true) };
-    return this.#rank(tests, durations).map(({ test }) => test);
+    return interleaveTiers(this.#rank(tests, knownDurations(this.#root, true))).map(({ test }) => test);
   }
 
   /** Uses only the committed durations. If shards disagreed about a duration, some files would run in no shard. */
@@ -43,4 +42,22 @@ export default class Sequencer {
           right.seconds - left.seconds || right.size - left.size || (left.test.path < right.test.path ? -1 : 1),
       );
   }
+}
+
+/**
+ * Orders the files so that all tiers advance at the same pace, and keeps the order within each tier. The slow tier mostly
+ * waits, and the others mostly compute. Sorted by duration alone, the cores would idle at first and be contended at the end.
+ */
+function interleaveTiers(files) {
+  return [...Map.groupBy(files, ({ test }) => tierOf(test.path)).values()]
+    .flatMap((tier) => {
+      const total = tier.reduce((sum, { seconds }) => sum + seconds, 0) || 1;
+      let before = 0;
+      return tier.map((file) => {
+        const progress = before / total;
+        before += file.seconds;
+        return { ...file, progress };
+      });
+    })
+    .sort((left, right) => left.progress - right.progress);
 }

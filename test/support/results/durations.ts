@@ -1,6 +1,6 @@
 import { tierOf } from "../tiers.ts";
 import { DURATIONS, readCommitted } from "./commit.ts";
-import type { FileRecord } from "./records.ts";
+import { readLocalRecords, type FileRecord } from "./records.ts";
 
 /** Seconds by test file. */
 export type Durations = Readonly<Record<string, number>>;
@@ -15,6 +15,11 @@ export function expectedSeconds(durations: Durations, file: string): number {
 /** Read from the commit, so that all shards agree even if a run rewrites the file between them. */
 export function committedDurations(root: string): Durations {
   return JSON.parse(readCommitted(root, DURATIONS) ?? "{}") as Durations;
+}
+
+/** This machine's own durations, or else the committed ones. The saved records can be older than both. */
+export function knownDurations(root: string, oneProduct: boolean): Durations {
+  return { ...committedDurations(root), ...recordedDurations(readLocalRecords(root), oneProduct) };
 }
 
 /**

@@ -6,6 +6,7 @@ import { readCommitted, SAVED_RECORDS } from "./commit.ts";
 
 /** One file of JSON lines for each run of Jest. To join shards, copy their files into it. */
 export const RESULTS = ".cache/results";
+const LOCAL_RECORDS = `${RESULTS}/*.jsonl`;
 
 /** One run of one test file. */
 export type FileRecord = {
@@ -25,7 +26,15 @@ export type FileRecord = {
 
 /** This machine's records and the saved ones, each once, oldest first. */
 export function readRecords(root: string): readonly FileRecord[] {
-  const files = globSync([SAVED_RECORDS, `${RESULTS}/*.jsonl`], { cwd: root });
+  return readRecordsIn(root, [SAVED_RECORDS, LOCAL_RECORDS]);
+}
+
+export function readLocalRecords(root: string): readonly FileRecord[] {
+  return readRecordsIn(root, [LOCAL_RECORDS]);
+}
+
+function readRecordsIn(root: string, patterns: readonly string[]): readonly FileRecord[] {
+  const files = globSync(patterns, { cwd: root });
   const lines = new Set(files.flatMap((file) => readFileSync(join(root, file), "utf8").split(/\r?\n/u)));
   return [...lines].flatMap(parseRecord).sort((left, right) => left.at - right.at);
 }

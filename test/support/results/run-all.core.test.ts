@@ -7,7 +7,7 @@ import { packageRoot } from "../../../src/lib/package/files.ts";
 import config from "../../../tools/jest.config.js";
 import { temporaryDirectory, type TemporaryDirectory } from "../temporary-directory.ts";
 import { DURATIONS, TABLE } from "./commit.ts";
-import { readRecords, RESULTS, saveRecords } from "./records.ts";
+import { readRecords, RESULTS, saveRecords, type FileRecord } from "./records.ts";
 
 const ALL = ["c", "b1", "b2", "a"];
 let directory: TemporaryDirectory;
@@ -74,6 +74,25 @@ it("resumes after a kill, longest file first, and estimates the rest", () => {
   write(TABLE, "");
   expect(run()).toMatchObject({ status: 0, ran: ["b1", "b2", "a"], stderr: expect.stringContaining(" 3 min") });
   expect(run()).toMatchObject({ status: 0, ran: [] });
+});
+
+it("spreads the other tiers among the slow files", () => {
+  for (const name of ["x", "y"]) write(`test/${name}.test.ts`, testSource(name));
+
+  expect(run().ran).toEqual(["c", "x", "y", "b1", "b2", "a"]);
+});
+
+it("prefers the committed durations to those of older saved records", () => {
+  const record = {
+    file: "test/a.slow.test.ts",
+    status: "passed",
+    scope: "complete",
+    seconds: 900,
+    at: 1,
+  } as FileRecord;
+  saveRecords(directory.path, [record]);
+
+  expect(run().ran).toEqual(ALL);
 });
 
 it("repeats a file that failed, ran in part or is selected", () => {
