@@ -171,7 +171,11 @@ describeOnBoth(
 
       expect(sectionOf(draft, "Notes")).toMatch(/I rotated.*(?:old key back.*mixed up|mixed up.*old key back)/su);
       expect(sectionOf(draft, "What was done")).toMatch(new RegExp(`${REASON}.*Unseal .${broken.name}`, "su"));
-      expect(sectionOf(draft, "Cause").split(REASON)).toHaveLength(2);
+      // If a poll saw the cluster without a leader, that problem names the reason too.
+      const explained = sectionOf(draft, "Cause")
+        .split("\n")
+        .filter((line) => line.includes(REASON) && !line.includes("no leader"));
+      expect(explained).toEqual([expect.stringMatching(`^- ${broken.name} of prod `)]);
       expect(draft).not.toMatch(/lost member|no longer a member|was changed after/u);
     });
   },
