@@ -195,11 +195,11 @@ describeWith(["prometheus"], "a real Prometheus", () => {
     await waitFor("both scraped", async () => ((await value("sum(up)")) === 2 ? true : undefined), { everyMs: 100 });
 
     const page = (await raw(`${served.url}/metrics`, { accept: OPENMETRICS })).body.toString("utf8");
-    const samples = page.split("\n").filter((line) => line !== "" && !line.startsWith("#"));
-    expect(await value(`scrape_samples_post_metric_relabeling{job="all"}`)).toBe(
-      await value(`scrape_samples_scraped{job="all"}`),
-    );
-    expect(Math.abs(((await value(`scrape_samples_scraped{job="all"}`)) ?? 0) - samples.length)).toBeLessThan(20);
+    // Node's own series come and go: the first garbage collection of each kind adds nine. So they are left out of the
+    // count, and the two numbers of a scrape are compared in one query.
+    const samples = page.split("\n").filter((line) => /^(?!nodejs_)\w/u.test(line));
+    expect(await value(`count({job="all",__name__!~"nodejs_.*|scrape_.*|up"})`)).toBe(samples.length);
+    expect(await value(`scrape_samples_scraped{job="all"} - scrape_samples_post_metric_relabeling`)).toBe(0);
     expect(await value("sealwatch_strange")).toBe(0.5);
     expect(await value(`sealwatch_cluster_leader_changes_total{vault_cluster="prod"}`)).toBe(0);
     expect(await value(`sealwatch_node_sealed{job="node",vault_node="vault-1"}`)).toBe(1);
