@@ -196,25 +196,29 @@ function renderGate(record: GateRecord, run: AnyRun, render: RenderText): readon
   const who = gate.notTheStarter
     ? ", not from the starter or the person in charge; another person runs"
     : `; the starter${gate.groups.length === 0 ? "" : ", if in that group,"} may agree, or any other responder`;
-  const request: RenderedLine = {
-    key: `gate:${gate.id}`,
-    isForOthers: gate.notTheStarter,
-    lines: [
-      ...gateLines(view),
-      ...requestLines(run, gate),
-      `    needs ${gate.approvals} approval(s)${from}${who}:`,
-      `      sealwatch approve ${run.id} ${shellWord(gate.id)} --plan ${gate.planHash.slice(0, SHORT_HASH)}`,
-      ...render(approvalRequestOf(run, gate).meanwhile ?? "", gate.step, "    "),
-    ],
-  };
+  const request: readonly RenderedLine[] = [
+    {
+      key: `gate:${gate.id}`,
+      lines: [...gateLines(view), ...requestLines(run, gate), `    needs ${gate.approvals} approval(s)${from}${who}:`],
+    },
+    {
+      key: `gate:${gate.id}:command`,
+      lines: [`      sealwatch approve ${run.id} ${shellWord(gate.id)} --plan ${gate.planHash.slice(0, SHORT_HASH)}`],
+      isForOthers: gate.notTheStarter,
+    },
+    {
+      key: `gate:${gate.id}:meanwhile`,
+      lines: render(approvalRequestOf(run, gate).meanwhile ?? "", gate.step, "    "),
+    },
+  ];
   const votes = allVotes(record).map((vote) => ({
     key: `vote:${gate.id}:${vote.by.id}:${vote.at}`,
     lines: [`    approved by ${vote.by.name}${vote.expired ? " (expired)" : ""}`],
   }));
-  if (outcome === "open") return [request, ...votes];
+  if (outcome === "open") return [...request, ...votes];
   const loud = outcome === "broken" ? "!!! " : "";
   return [
-    request,
+    ...request,
     ...votes,
     { key: `gate:${gate.id}:${outcome}`, lines: [`    ${loud}gate ${gate.id}: ${text ?? outcome}`] },
   ];
