@@ -106,7 +106,7 @@ function contentKindOf(headAndTail: HeadAndTail | undefined): ContentKind {
   return !isArmored && /^[\t\n\r\u0020-\u007E]+$/u.test(text) ? "text" : "other";
 }
 
-/** Encrypted data can begin with any byte, even `<`. Unlike text in any language, it soon has a control character. */
+/** Tells encrypted data that begins with `<` from an error page: text has no byte below the tab character. */
 function isBinary(bytes: Uint8Array): boolean {
   return bytes.some((byte) => byte < 0x09);
 }
