@@ -9,7 +9,7 @@ import { tierOf } from "../tiers.ts";
  * times.
  */
 const ALONE =
-  /\/test\/(?:system\/(?:runbooks\/drills\/high-latency-|outages\/healthy|acceptance\/slack-rolling-restart)|exporter\/faults)/u;
+  /\/test\/(?:system\/(?:runbooks\/drills\/high-latency-|outages\/(?:healthy|steady-slowdowns)|acceptance\/slack-rolling-restart)|exporter\/faults)/u;
 
 /**
  * Jest's own runner, which runs a few files alone. If a run that hangs is interrupted, it prints which files
