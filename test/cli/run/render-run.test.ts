@@ -81,6 +81,21 @@ const cases: readonly { name: string; commands: readonly RunCommand[]; lines: re
 ];
 
 describe("renderRun", () => {
+  it("leaves only a gate's approve command to another person, and the commands for the meantime to the starter", () => {
+    const [step, opened] = gateOpened({ notTheStarter: true });
+    const events = [started("R1"), { ...step, meanwhile: "Run `sealwatch status`." }, opened];
+    const rendered = renderRun(loaded(events).run);
+    const commandsFor = (others: boolean) =>
+      rendered
+        .filter(({ isForOthers = false }) => isForOthers === others)
+        .flatMap(({ lines }) => lines.join("\n").match(/(?<=sealwatch )(?:approve|status)/gu) ?? []);
+
+    expect({ others: commandsFor(true), starter: commandsFor(false) }).toEqual({
+      others: ["approve"],
+      starter: ["status"],
+    });
+  });
+
   it.each(cases)("shows $name", ({ commands, lines }) => {
     expect(
       linesOf(commands)
