@@ -1,4 +1,7 @@
-/* This file runs alone. While `sys/health` is slow too, a wait may be for the CPU, and sealwatch names no cause. */
+/*
+ * This file runs alone, because other tests would slow `sys/health` down. sealwatch then cannot tell a slow disk or
+ * network from a busy CPU, and names no cause.
+ */
 import { describeSteady } from "./describe-steady.ts";
 import { SLOWDOWNS } from "./steady-faults.ts";
 
