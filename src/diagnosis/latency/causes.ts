@@ -1,4 +1,5 @@
 import { SLOW_AUDIT_WRITE_MS, SLOW_REQUEST_MS, SLOW_WRITE_MS } from "../evaluation/limits.ts";
+import { timeFollowers } from "./followers.ts";
 import { averageMs, medianMs, type LatencyFacts, type LeaderMetrics, type TimeSpent } from "./measurements.ts";
 
 /**
@@ -173,23 +174,6 @@ function slowCommits(worked: LeaderMetrics, facts: LatencyFacts): Cause[] {
     return [{ cause: "storage", disk: "followers", score, reason: `${took} (${theirs})` }];
   const reason = `${took} (round trip ${formatNumber(tripMs)} ms, ${own}${isReported ? `, ${theirs}` : ""})`;
   return isCause(tripMs) ? [{ cause: "network", score, reason }] : [];
-}
-
-/**
- * Splits the replication time into the followers' disks and the network. Vault's standbys do not report their disks,
- * but a heartbeat takes the same route as a write and touches no disk. Without reports or heartbeats, both times are 0.
- */
-function timeFollowers(
-  { replication, heartbeats }: LeaderMetrics,
-  { followers }: LatencyFacts,
-): { readonly diskMs: number; readonly isReported: boolean; readonly tripMs: number } {
-  const reported = followers.flatMap(({ disk }) => (disk === undefined ? [] : averageMs(disk)));
-  const isReported = reported.length > 0;
-  const restOf = (ms: number): number => Math.max(0, averageMs(replication) - ms);
-  if (heartbeats.count === 0)
-    return { diskMs: Math.max(0, ...reported), isReported, tripMs: isReported ? averageMs(replication) : 0 };
-  const tripMs = averageMs(heartbeats);
-  return { diskMs: isReported ? Math.max(...reported) : restOf(tripMs), isReported, tripMs };
 }
 
 function slowWrites({ writes, requests }: LeaderMetrics, facts: LatencyFacts): Cause[] {

@@ -27,6 +27,8 @@ export type LeaderMetrics = {
   readonly disk: TimeSpent;
   /** Round trips to the followers, including their disk writes. */
   readonly replication: TimeSpent;
+  /** The raft entries that those round trips carried, summed over the followers; 0 if not reported. */
+  readonly replicatedEntries: number;
   /** Round trips to the followers that touch no disk. */
   readonly heartbeats: TimeSpent;
   /** Calls to the seal, which may be a KMS. */
@@ -135,6 +137,7 @@ export function metricsBetween(between: MetricsWindow): LeaderMetrics {
     begunWrites: Math.max(0, delta(between, "vault_raft_apply")),
     disk: spent("vault_raft_leader_dispatchLog"),
     replication: spent("vault_raft_replication_appendEntries_rpc"),
+    replicatedEntries: Math.max(0, delta(between, "vault_raft_replication_appendEntries_logs")),
     heartbeats: spent("vault_raft_replication_heartbeat"),
     seal: spent("vault_seal_encrypt_time", "vault_seal_decrypt_time"),
     sealUnreachableMs: now("vault_seal_unreachable_time"),

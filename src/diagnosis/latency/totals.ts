@@ -4,6 +4,8 @@ import type { MetricsWindow, Totals } from "./measurements.ts";
 
 const REQUESTS = "core_handle_request";
 const IN_FLIGHT = "core_in_flight_requests";
+const APPENDS = "raft_replication_appendEntries_rpc";
+const HEARTBEATS = "raft_replication_heartbeat";
 
 const TIMERS = [
   REQUESTS,
@@ -13,8 +15,8 @@ const TIMERS = [
   ...["get", "list", "put", "delete"].map((operation) => `barrier_${operation}`),
   "raft_commitTime",
   "raft_leader_dispatchLog",
-  "raft_replication_appendEntries_rpc",
-  "raft_replication_heartbeat",
+  APPENDS,
+  HEARTBEATS,
   "seal_encrypt_time",
   "seal_decrypt_time",
 ];
@@ -28,6 +30,7 @@ const MANY_TIMERS = [
 
 const OTHERS = [
   IN_FLIGHT,
+  "raft_replication_appendEntries_logs",
   "expire_num_leases",
   "expire_lease_expiration",
   "expire_job_manager_queue_length",
@@ -59,12 +62,29 @@ export function totalsOf(samples: readonly NativeSample[]): Totals {
 export function estimateWindow(samples: readonly NativeSample[], totals: Totals): MetricsWindow {
   const after = new Map<string, number>();
   for (const timer of TIMERS) {
-    const medians = samples.filter(({ name, labels }) => name === timer && labels["quantile"] === "0.5");
     const count = totals.get(`vault_${timer}_count`);
     if (count === undefined) continue;
-    const ms = medians.reduce((sum, { value }) => sum + value / medians.length, 0);
-    after.set(`vault_${timer}_count`, medians.length === 0 ? 0 : count).set(`vault_${timer}_sum`, count * ms);
+    const ms = timer === APPENDS ? estimateAppendMs(samples) : quantileOf(samples, timer, "0.5");
+    after.set(`vault_${timer}_count`, ms === undefined ? 0 : count).set(`vault_${timer}_sum`, count * (ms ?? 0));
   }
   const inFlight = Math.max(1, totals.get(`vault_${IN_FLIGHT}`) ?? 0);
   return { before: new Map(), after, seconds: (after.get(`vault_${REQUESTS}_sum`) ?? 0) / 1000 / inFlight };
+}
+
+/**
+ * The time of an append that carries a write. With few writes, the median append is an empty one, and those with a
+ * write are the slowest. The slowest heartbeats show how much of their time is only the network's jitter.
+ */
+function estimateAppendMs(samples: readonly NativeSample[]): number | undefined {
+  const medianMs = quantileOf(samples, APPENDS, "0.5");
+  if (medianMs === undefined) return undefined;
+  const slowestMs = quantileOf(samples, APPENDS, "0.99") ?? 0;
+  const jitterMs = (quantileOf(samples, HEARTBEATS, "0.99") ?? 0) - (quantileOf(samples, HEARTBEATS, "0.5") ?? 0);
+  return Math.max(medianMs, slowestMs - jitterMs);
+}
+
+/** A timer's quantile, as the mean of its series; undefined if the timer has not run in the last ten seconds. */
+function quantileOf(samples: readonly NativeSample[], timer: string, quantile: string): number | undefined {
+  const series = samples.filter(({ name, labels }) => name === timer && labels["quantile"] === quantile);
+  return series.length === 0 ? undefined : series.reduce((sum, { value }) => sum + value / series.length, 0);
 }

@@ -1,4 +1,5 @@
 import { findCauses, hangs, MACHINE, onlyWaits, SLOW, formatNumber, type Cause } from "./causes.ts";
+import { timeFollowers } from "./followers.ts";
 import {
   type LeaderMetrics,
   type TimeSpent,
@@ -57,12 +58,15 @@ function isSlow(facts: LatencyFacts): boolean {
   );
 }
 
-function isLocal(cause: LatencyVerdict["cause"], { own, followers, worked }: LatencyFacts): boolean {
+function isLocal(cause: LatencyVerdict["cause"], facts: LatencyFacts): boolean {
+  const { own, followers, worked } = facts;
   if (followers.length === 0) return false;
   if (cause === "storage" && typeof worked !== "string") {
-    const ownIsSlow = averageMs(worked.disk) >= SLOW.diskMs;
+    const ownMs = averageMs(worked.disk);
+    // With few writes, a follower's mean round trip is short even if its disk is as slow as the leader's.
+    if (timeFollowers(worked, facts).diskMs >= Math.max(SLOW.diskMs, ownMs / 3)) return false;
     const theirs = followers.map(({ disk, trips }) => disk ?? trips);
-    return ownIsSlow && theirs.every((disk) => disk !== undefined && averageMs(disk) < SLOW.diskMs);
+    return ownMs >= SLOW.diskMs && theirs.every((disk) => disk !== undefined && averageMs(disk) < SLOW.diskMs);
   }
   const fast = (timed: RequestTimings): boolean =>
     timed.unanswered === 0 && (medianMs(timed) ?? Infinity) < SLOW.requestMs;

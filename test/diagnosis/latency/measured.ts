@@ -17,6 +17,7 @@ export const CALM: LeaderMetrics = {
   begunWrites: 100,
   disk: times(100, 2),
   replication: times(200, 3),
+  replicatedEntries: 200,
   heartbeats: times(0, 0),
   seal: times(0, 0),
   sealUnreachableMs: 0,
