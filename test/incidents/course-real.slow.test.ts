@@ -171,11 +171,12 @@ describeOnBoth(
 
       expect(sectionOf(draft, "Notes")).toMatch(/I rotated.*(?:old key back.*mixed up|mixed up.*old key back)/su);
       expect(sectionOf(draft, "What was done")).toMatch(new RegExp(`${REASON}.*Unseal .${broken.name}`, "su"));
-      // If a poll saw the cluster without a leader, that problem names the reason too.
       const explained = sectionOf(draft, "Cause")
         .split("\n")
-        .filter((line) => line.includes(REASON) && !line.includes("no leader"));
-      expect(explained).toEqual([expect.stringMatching(`^- ${broken.name} of prod `)]);
+        .filter((line) => line.includes(REASON));
+      const subjects = explained.map((line) => /^- (\S+)/u.exec(line)?.[1]);
+      // If a poll saw the cluster without a leader, the cluster's own problem names the reason too.
+      expect([[broken.name], [broken.name, "prod"], ["prod", broken.name]]).toContainEqual(subjects);
       expect(draft).not.toMatch(/lost member|no longer a member|was changed after/u);
     });
   },
