@@ -15,6 +15,8 @@ const SCRAPE_TIMEOUT_S = 10;
 const BACKLOG_MS = 2000;
 /** Slack's limit of edits can leave a backlog of minutes. */
 const SETTLING_MS = 240_000;
+/** Three kills of a leader rightly raise this alert, and it ends at the first scrape ten minutes after the last one. */
+const LASTING_ALERT = { name: "VaultLeaderRestarts", endsWithinMs: 630_000 };
 /** In these phases a run waits for sealwatch alone, and for no deadline. */
 const BUSY = new Set(["checking", "planning", "rechecking"]);
 
@@ -134,22 +136,27 @@ function crashes({ replicas }: ChaosFixture): readonly string[] {
   return lines.map((line) => `a replica met an error of its own: ${line.slice(0, 400)}`);
 }
 
-/**
- * Checks the promises that must hold once all faults and clicks have stopped. Returns what is still wrong after four
- * minutes.
- */
+/** Checks the promises that must hold once all faults and clicks have stopped. Returns what is still wrong in the end. */
 export async function checkIdle(fixture: ChaosFixture, flooded: readonly string[]): Promise<readonly string[]> {
-  let findings: readonly string[] = ["the store cannot be read"];
+  const findings = await findingsAfter(SETTLING_MS, async () => await checkSettled(fixture, flooded));
+  if (findings.length > 0) return findings;
+  return await findingsAfter(LASTING_ALERT.endsWithinMs, async () => await noise(fixture));
+}
+
+/** Repeats the check until it finds nothing, or the time is up. */
+async function findingsAfter(timeoutMs: number, check: () => Promise<readonly string[]>): Promise<readonly string[]> {
+  let findings: readonly string[] = ["the store or Prometheus cannot be read"];
   const isSettled = async (): Promise<true | undefined> => {
-    findings = await checkSettled(fixture, flooded);
+    findings = await check();
     return findings.length === 0 || undefined;
   };
-  await waitFor("calm", isSettled, { timeoutMs: SETTLING_MS, everyMs: 2000 }).catch(() => undefined);
+  await waitFor("calm", isSettled, { timeoutMs, everyMs: 2000 }).catch(() => undefined);
   return findings;
 }
 
 export async function checkSettled(fixture: ChaosFixture, flooded: readonly string[]): Promise<readonly string[]> {
-  return [...(await untrueRuns(fixture)), ...lostAlerts(fixture, flooded), ...(await noise(fixture))];
+  const alerts = await noise(fixture, LASTING_ALERT.name);
+  return [...(await untrueRuns(fixture)), ...lostAlerts(fixture, flooded), ...alerts];
 }
 
 async function untrueRuns({ store, slack }: ChaosFixture): Promise<readonly string[]> {
@@ -172,6 +179,7 @@ function lostAlerts({ slack }: ChaosFixture, flooded: readonly string[]): readon
   });
 }
 
-async function noise({ prometheus }: ChaosFixture): Promise<readonly string[]> {
-  return (await prometheus.alerts()).map(({ labels }) => `P8: ${labels["alertname"]} fires on a healthy cluster`);
+async function noise({ prometheus }: ChaosFixture, except?: string): Promise<readonly string[]> {
+  const names = (await prometheus.alerts()).map(({ labels }) => labels["alertname"]);
+  return names.filter((name) => name !== except).map((name) => `P8: ${name} fires on a healthy cluster`);
 }
