@@ -163,14 +163,14 @@ function slowCommits(worked: LeaderMetrics, facts: LatencyFacts): Cause[] {
   const commitMs = averageMs(commits);
   if (commitMs < SLOW.commitMs || waitsForCpu(commitMs, facts)) return [];
   const score = requests.count === 0 ? 0.5 : shareOfRequestTime(writes, requests);
-  const { diskMs, isReported, tripMs } = timeFollowers(worked, facts);
+  const { minDiskMs, isReported, tripMs } = timeFollowers(worked, facts);
   const took = `Raft commit ${formatNumber(commitMs)} ms`;
   const own = `leader disk ${formatNumber(averageMs(disk))} ms`;
-  const theirs = `follower disk ${formatNumber(diskMs)} ms`;
+  const theirs = `follower disk ${formatNumber(minDiskMs)} ms`;
   // A write first waits for the previous batch, so a slow disk accounts for only about half of the commit time.
   const isCause = (ms: number): boolean => ms >= commitMs / 3;
   if (isCause(averageMs(disk))) return [{ cause: "storage", disk: "leader", score, reason: `${took} (${own})` }];
-  if (isCause(diskMs) && (isReported || !isCause(tripMs)))
+  if (isCause(minDiskMs) && (isReported || !isCause(tripMs)))
     return [{ cause: "storage", disk: "followers", score, reason: `${took} (${theirs})` }];
   const reason = `${took} (round trip ${formatNumber(tripMs)} ms, ${own}${isReported ? `, ${theirs}` : ""})`;
   return isCause(tripMs) ? [{ cause: "network", score, reason }] : [];

@@ -1,6 +1,7 @@
 import { findCauses, hangs, MACHINE, onlyWaits, SLOW, formatNumber, type Cause } from "./causes.ts";
-import { timeFollowers } from "./followers.ts";
+import { minDiskMsFrom, timeFollowers } from "./followers.ts";
 import {
+  type Follower,
   type LeaderMetrics,
   type TimeSpent,
   averageMs,
@@ -61,16 +62,26 @@ function isSlow(facts: LatencyFacts): boolean {
 function isLocal(cause: LatencyVerdict["cause"], facts: LatencyFacts): boolean {
   const { own, followers, worked } = facts;
   if (followers.length === 0) return false;
-  if (cause === "storage" && typeof worked !== "string") {
-    const ownMs = averageMs(worked.disk);
-    // With few writes, a follower's mean round trip is short even if its disk is as slow as the leader's.
-    if (timeFollowers(worked, facts).diskMs >= Math.max(SLOW.diskMs, ownMs / 3)) return false;
-    const theirs = followers.map(({ disk, trips }) => disk ?? trips);
-    return ownMs >= SLOW.diskMs && theirs.every((disk) => disk !== undefined && averageMs(disk) < SLOW.diskMs);
-  }
+  if (cause === "storage" && typeof worked !== "string") return isOnlySlowDisk(worked, facts);
   const fast = (timed: RequestTimings): boolean =>
     timed.unanswered === 0 && (medianMs(timed) ?? Infinity) < SLOW.requestMs;
   return !fast(own.read) && followers.every(({ read }) => fast(read));
+}
+
+/**
+ * A commit shows only the fastest majority, but any follower could be elected, so each is also checked by itself. With
+ * few writes, a follower's mean round trip is short even if its disk is slow, so the estimates must agree.
+ */
+function isOnlySlowDisk(worked: LeaderMetrics, facts: LatencyFacts): boolean {
+  const ownMs = averageMs(worked.disk);
+  // Estimates are noisy, so they need only be far below the leader's time.
+  const estimateLimitMs = Math.max(SLOW.diskMs, ownMs / 3);
+  const isFast = ({ disk, trips }: Follower): boolean =>
+    disk === undefined
+      ? trips !== undefined && averageMs(trips) < SLOW.diskMs && minDiskMsFrom(trips, worked) < estimateLimitMs
+      : averageMs(disk) < SLOW.diskMs;
+  const isMajorityFast = timeFollowers(worked, facts).maxDiskMs < estimateLimitMs;
+  return ownMs >= SLOW.diskMs && isMajorityFast && facts.followers.every(isFast);
 }
 
 function describeHealthy({ worked, own }: LatencyFacts): string {

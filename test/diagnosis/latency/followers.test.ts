@@ -4,55 +4,81 @@ import { estimateWindow, totalsOf } from "../../../src/diagnosis/latency/totals.
 import { evaluateLatency, likeliestCause } from "../../../src/diagnosis/latency/verdict.ts";
 import { measured, times } from "./measured.ts";
 
-/** The appends to two followers in 15 s. Those that carry no write are empty. */
-const APPENDS = 400;
-const TRIP_MS = 3;
+/** The appends to one follower in 15 s. Those that carry no write are empty. */
+const APPENDS = 200;
 
-type Delays = { readonly leaderMs?: number; readonly followerMs?: number; readonly jitterMs?: number };
+type Delays = {
+  readonly leaderMs?: number;
+  readonly followersMs?: readonly number[];
+  readonly heartbeatMs?: number;
+  readonly emptyAppendMs?: number;
+};
 
 /** Compares two readings of a leader whose standbys, like Vault's, do not report their disks. */
-function withWrites(writes: number, commitMs: number, { leaderMs = 1, followerMs = 1, jitterMs = 0 }: Delays) {
-  const appendsMs = APPENDS * (TRIP_MS + jitterMs) + 2 * writes * followerMs;
-  const counters = {
-    raft_replication_appendEntries_logs: 2 * writes,
-    raft_replication_appendEntries_rpc_count: APPENDS,
-    raft_replication_appendEntries_rpc_sum: appendsMs,
-  };
-  const after = totalsOf(Object.entries(counters).map(([name, value]) => ({ name, labels: {}, value })));
-  const { replication, replicatedEntries } = metricsBetween({ before: new Map(), after, seconds: 15 });
-  const [commits, disk, heartbeats] = [times(writes, commitMs), times(writes, leaderMs), times(30, TRIP_MS)];
-  const follower = { read: { ms: [4], unanswered: 0 }, disk: undefined, trips: replication };
-  return measured(
-    {
-      requests: commits,
-      writes: commits,
-      audit: times(0, 0),
-      commits,
-      disk,
-      heartbeats,
-      replication,
-      replicatedEntries,
-    },
-    { followers: ["vault-1", "vault-2"].map((name) => ({ name, ...follower })) },
+function withWrites(writes: number, commitMs: number, delays: Delays) {
+  const { leaderMs = 1, followersMs = [1, 1], heartbeatMs = 3, emptyAppendMs = heartbeatMs } = delays;
+  const followers = followersMs.map((diskMs, index) => ({
+    name: `vault-${index + 1}`,
+    read: { ms: [4], unanswered: 0 },
+    disk: undefined,
+    trips: { count: APPENDS, ms: APPENDS * emptyAppendMs + writes * diskMs },
+  }));
+  const after = totalsOf(
+    followers.flatMap(({ name: peer, trips }) =>
+      Object.entries({ logs: writes, rpc_count: trips.count, rpc_sum: trips.ms }).map(([name, value]) => ({
+        name: `raft_replication_appendEntries_${name}`,
+        labels: { peer_id: peer },
+        value,
+      })),
+    ),
   );
+  const { replication, replicatedEntries } = metricsBetween({ before: new Map(), after, seconds: 15 });
+  const [commits, disk, heartbeats] = [times(writes, commitMs), times(writes, leaderMs), times(30, heartbeatMs)];
+  const requests = { requests: commits, writes: commits, audit: times(0, 0) };
+  return measured({ ...requests, commits, disk, heartbeats, replication, replicatedEntries }, { followers });
 }
 
 describe.each([2, 6, 20, 100])("with %i writes between two readings", (writes) => {
   it("finds the standbys' slow disks", () => {
-    expect(likeliestCause(withWrites(writes, 605, { followerMs: 600 }))?.disk).toBe("followers");
+    expect(likeliestCause(withWrites(writes, 605, { followersMs: [600, 600] }))?.disk).toBe("followers");
   });
 
   it("does not add up the jitter of empty appends to a slow disk", () => {
-    expect(likeliestCause(withWrites(writes, 200, { jitterMs: TRIP_MS }))).toBeUndefined();
+    expect(likeliestCause(withWrites(writes, 200, { emptyAppendMs: 6 }))).toBeUndefined();
   });
 
-  it("says that only the leader's disk is slow if the standbys' are fast", () => {
-    expect(evaluateLatency(withWrites(writes, 605, { leaderMs: 600, jitterMs: 2 })).local).toBe(true);
+  describe.each([
+    { heartbeatMs: 3, emptyAppendMs: 3 },
+    { heartbeatMs: 3, emptyAppendMs: 6 },
+    { heartbeatMs: 10, emptyAppendMs: 6 },
+    { heartbeatMs: 10, emptyAppendMs: 18 },
+  ])("heartbeats of $heartbeatMs ms and empty appends of $emptyAppendMs ms", (network) => {
+    it.each([
+      { followersMs: [1, 1], local: true },
+      { followersMs: [300, 300], local: false },
+      { followersMs: [1, 300, 300, 300], local: false },
+    ])(
+      "local is $local if the leader's disk takes 300 ms, and the standbys' $followersMs",
+      ({ followersMs, local }) => {
+        const commitMs = 300 + network.heartbeatMs + Math.max(...followersMs);
+
+        expect(evaluateLatency(withWrites(writes, commitMs, { leaderMs: 300, followersMs, ...network }))).toMatchObject(
+          {
+            cause: "storage",
+            local,
+          },
+        );
+      },
+    );
   });
 
-  it("does not say so if theirs are as slow, because another leader would not help", () => {
-    expect(evaluateLatency(withWrites(writes, 1205, { leaderMs: 600, followerMs: 600 })).local).toBe(false);
+  it("does not call the leader's disk the only slow one if a single standby's is as slow", () => {
+    expect(evaluateLatency(withWrites(writes, 605, { leaderMs: 600, followersMs: [1, 1, 1, 600] })).local).toBe(false);
   });
+});
+
+it("calls the leader's disk the only slow one when writes queue behind it", () => {
+  expect(evaluateLatency(withWrites(25, 1205, { leaderMs: 600, emptyAppendMs: 6 })).local).toBe(true);
 });
 
 /** A single reading, with the median and the 99th percentile of each timer. */
