@@ -47,9 +47,11 @@ async function start(options: LoopbackOptions, port: number): Promise<LoopbackSe
   const logFile = `${directory}/${name}.log`;
   const running = await startOwnedProcess({ name, command, args: options.args(port), logFile, directory });
   const early = new AbortController();
-  void running.exited.then(async (how) =>
-    early.abort(new Error(`cannot start ${name}: it ended (${how}); its log:\n${await readFile(logFile, "utf8")}`)),
-  );
+  void running.exited.then(async (how) => {
+    // This also runs at a normal stop, when the directory may be gone already.
+    const log = await readFile(logFile, "utf8").catch(() => "");
+    return early.abort(new Error(`cannot start ${name}: it ended (${how}); its log:\n${log}`));
+  });
   try {
     await waitFor(`${name} ready`, () => (readyPath === undefined ? listens(port) : isReady(address + readyPath)), {
       signal: early.signal,
