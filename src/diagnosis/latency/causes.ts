@@ -170,7 +170,9 @@ function slowCommits(worked: LeaderMetrics, facts: LatencyFacts): Cause[] {
   // A write first waits for the previous batch, so a slow disk accounts for only about half of the commit time.
   const isCause = (ms: number): boolean => ms >= commitMs / 3;
   if (isCause(averageMs(disk))) return [{ cause: "storage", disk: "leader", score, reason: `${took} (${own})` }];
-  if (isCause(minDiskMs) && (isReported || !isCause(tripMs)))
+  // Lost packets delay appends far more than heartbeats, so an estimate counts only while heartbeats are fast.
+  const isNetworkFast = tripMs < SLOW.commitMs && !isCause(tripMs);
+  if (isCause(minDiskMs) && (isReported || isNetworkFast))
     return [{ cause: "storage", disk: "followers", score, reason: `${took} (${theirs})` }];
   const reason = `${took} (round trip ${formatNumber(tripMs)} ms, ${own}${isReported ? `, ${theirs}` : ""})`;
   return isCause(tripMs) ? [{ cause: "network", score, reason }] : [];

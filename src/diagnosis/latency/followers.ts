@@ -12,7 +12,7 @@ type FollowerTimes = {
 };
 
 /**
- * An empty append is assumed to take between half as long and twice as long as a heartbeat. A quiet leader sends a
+ * An empty append is assumed to take between half as long and twice as long as a heartbeat. A quiet leader can send a
  * hundred empty appends for each write, so a small error in their time becomes a large error in the time of a write.
  */
 const JITTER_FACTOR = 2;

@@ -7,6 +7,9 @@ const IN_FLIGHT = "core_in_flight_requests";
 const APPENDS = "raft_replication_appendEntries_rpc";
 const HEARTBEATS = "raft_replication_heartbeat";
 
+/** The shortest retransmission timeout of TCP on Linux: a lost packet typically causes at least this delay. */
+const RETRANSMISSION_MS = 200;
+
 const TIMERS = [
   REQUESTS,
   "core_handle_login_request",
@@ -73,18 +76,24 @@ export function estimateWindow(samples: readonly NativeSample[], totals: Totals)
 
 /**
  * The time of an append that carries a write. With few writes, the median append is an empty one, and those with a
- * write are the slowest. The slowest heartbeats show how much of their time is only the network's jitter.
+ * write are the slowest. The slowest heartbeat shows how much of their time is only the network's jitter. If packets
+ * are lost, an append can take any time, so it says nothing about a disk and counts as a plain round trip.
  */
 function estimateAppendMs(samples: readonly NativeSample[]): number | undefined {
   const medianMs = quantileOf(samples, APPENDS, "0.5");
   if (medianMs === undefined) return undefined;
-  const slowestMs = quantileOf(samples, APPENDS, "0.99") ?? 0;
-  const jitterMs = (quantileOf(samples, HEARTBEATS, "0.99") ?? 0) - (quantileOf(samples, HEARTBEATS, "0.5") ?? 0);
-  return Math.max(medianMs, slowestMs - jitterMs);
+  const tripMs = quantileOf(samples, HEARTBEATS, "0.5") ?? 0;
+  const jitterMs = Math.max(0, ...seriesOf(samples, HEARTBEATS, "0.99").map(({ value }) => value - tripMs));
+  if (jitterMs >= RETRANSMISSION_MS) return tripMs;
+  return Math.max(medianMs, (quantileOf(samples, APPENDS, "0.99") ?? 0) - jitterMs);
 }
 
 /** A timer's quantile, as the mean of its series; undefined if the timer has not run in the last ten seconds. */
 function quantileOf(samples: readonly NativeSample[], timer: string, quantile: string): number | undefined {
-  const series = samples.filter(({ name, labels }) => name === timer && labels["quantile"] === quantile);
+  const series = seriesOf(samples, timer, quantile);
   return series.length === 0 ? undefined : series.reduce((sum, { value }) => sum + value / series.length, 0);
+}
+
+function seriesOf(samples: readonly NativeSample[], timer: string, quantile: string): readonly NativeSample[] {
+  return samples.filter(({ name, labels }) => name === timer && labels["quantile"] === quantile);
 }

@@ -47,6 +47,10 @@ describe.each([2, 6, 20, 100])("with %i writes between two readings", (writes) =
     expect(likeliestCause(withWrites(writes, 200, { emptyAppendMs: 6 }))).toBeUndefined();
   });
 
+  it("does not blame the disks when lost packets delay the appends more than the heartbeats", () => {
+    expect(likeliestCause(withWrites(writes, 1300, { heartbeatMs: 90, emptyAppendMs: 480 }))).toBeUndefined();
+  });
+
   describe.each([
     { heartbeatMs: 3, emptyAppendMs: 3 },
     { heartbeatMs: 3, emptyAppendMs: 6 },
@@ -96,6 +100,8 @@ it.each([
   { fault: "slow disks and few writes", appends: [3, 415], heartbeats: [3, 8], named: "followers" },
   { fault: "a slow network", appends: [402, 408], heartbeats: [402, 406], named: "network" },
   { fault: "a network that loses some packets", appends: [3, 415], heartbeats: [3, 405], named: undefined },
+  { fault: "a network that loses a packet twice", appends: [3, 830], heartbeats: [3, 210], named: undefined },
+  { fault: "a network that loses many packets", appends: [230, 4380], heartbeats: [1, 700], named: undefined },
 ] as const)("names $named at a single reading of $fault", ({ appends, heartbeats, named }) => {
   const cause = likeliestCause(
     withQuantiles({ raft_replication_appendEntries_rpc: appends, raft_replication_heartbeat: heartbeats }),
