@@ -103,6 +103,10 @@ async function problemsOfServer({ scrape }: DrillFixture): Promise<readonly stri
   return [...found].map(([, name]) => name).filter((name) => !UNRELATED.has(name));
 }
 
+async function readIncidents(drill: DrillFixture): Promise<readonly { readonly state: string }[]> {
+  return JSON.parse(await drill.terminal("incidents", "--json"));
+}
+
 /** Makes the fault, and reads it twenty times, in four terminals at once. Two of them lack the server's store. */
 export async function readSteadily({ drill, collector, backend }: SteadyFixture, fault: SteadyFault) {
   const { cluster } = drill;
@@ -127,8 +131,10 @@ export async function readSteadily({ drill, collector, backend }: SteadyFixture,
     while (readings.length < READINGS)
       readings.push(...(await Promise.all(configs.map(async (config) => await readStatus(drill, config)))));
     const withoutStore = fault.needsHistory ? [await readStatus(drill, "alone")] : [];
-    const incidents = JSON.parse(await drill.terminal("incidents", "--json"));
-    return { readings, withoutStore, expected, incidents };
+    // A problem must last a while before it opens an incident, and the readings can be over sooner.
+    const isOpen = async () => (await readIncidents(drill)).some(({ state }) => state === "open") || undefined;
+    await waitFor("an open incident", isOpen, { ...patiently, timeoutMs: 60_000 }).catch(() => undefined);
+    return { readings, withoutStore, expected, incidents: await readIncidents(drill) };
   } finally {
     await repair();
   }
