@@ -77,13 +77,19 @@ export function latestEpisode(series: readonly Bucket[], now: Timestamp): Episod
 }
 
 /** Whether the episode has lasted, and is far worse than the series' own past. */
-export function isOutage({ failed, ok, past }: Episode): boolean {
-  const during = { failed, ok: ok > 0 ? { ...failed, count: ok } : undefined };
-  const [ms, score] = [failed.to - failed.from, contrast(past, during)];
+export function isOutage(episode: Episode): boolean {
+  const { failed, ok, past } = episode;
+  const ms = failed.to - failed.from;
   if (past.ok === undefined || shareOf(past) > 0.6) return false;
-  if (ok > 0)
-    return ms >= MIN_PARTIAL_MS && failed.count >= 10 && score >= MIN_CONTRAST && shareOf(during) > shareOf(past) + 0.2;
+  if (ok > 0) return ms >= MIN_PARTIAL_MS && failed.count >= 10 && failsFarMoreOften(episode);
+  const score = contrast(past, { failed });
   return ms >= MIN_OUTAGE_MS && failed.count >= 3 && score >= (past.failed ? MIN_CONTRAST : MIN_CLEAN_CONTRAST);
+}
+
+/** Whether the episode's share of failures is far above that of its past, and chance cannot explain the difference. */
+export function failsFarMoreOften({ failed, ok, past }: Episode): boolean {
+  const during = { failed, ok: ok > 0 ? { ...failed, count: ok } : undefined };
+  return contrast(past, during) >= MIN_CONTRAST && shareOf(during) > shareOf(past) + 0.2;
 }
 
 export function isByPassword({ operation, mountType }: Flow): boolean {

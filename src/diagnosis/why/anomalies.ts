@@ -2,7 +2,7 @@
 import { idOf, isMonitoring, toId, verifiedOf, type Flow } from "../../audit-log/activity/flows.ts";
 import { endOf, lastOf } from "../../audit-log/activity/series.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { intervalOf, latestEpisode, type FailingFlow } from "../audit/episode.ts";
+import { failsFarMoreOften, intervalOf, latestEpisode, type FailingFlow } from "../audit/episode.ts";
 import { RANKS, type Account, type Rank, type Trouble } from "./answer.ts";
 import { listHandshakes } from "./coincidences.ts";
 import type { WhyContext } from "./context.ts";
@@ -102,7 +102,8 @@ function rankOf(failing: FailingFlow, context: WhyContext): Rank {
   if (isOver) return "over";
   const age = ageOf(failing, context);
   if (age !== undefined) return age;
-  if (past.ok !== undefined) return past.failed === undefined || ok === 0 ? "broken" : "doubtful";
+  if (past.ok !== undefined)
+    return past.failed === undefined || ok === 0 || failsFarMoreOften(failing) ? "broken" : "doubtful";
   return lastOf(verifiedOf(flow), "failed") >= failed.from || failed.count > 1 ? "new" : "doubtful";
 }
 
