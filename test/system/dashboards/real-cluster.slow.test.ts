@@ -55,8 +55,8 @@ function suite(product: ServerProduct): void {
       expect(await values("Replicas by version", view)).toEqual([2]);
       const drills = await runPanel(panel("Drills, of all clusters"), view);
       const due = new Map(drills.map(({ labels, points }) => [labels["runbook"], points[0]?.[1]]));
-      expect((due.get("no-leader") ?? 0) / 86_400).toBeCloseTo(90, 1);
-      expect(due.get("sealed-node")).toBe(NEVER);
+      expect((due.get("sealed-node") ?? 0) / 86_400).toBeCloseTo(90, 1);
+      expect(due.get("no-leader")).toBe(NEVER);
     });
   });
 

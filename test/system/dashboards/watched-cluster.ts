@@ -80,7 +80,7 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
   const waitForEnd = async (runId: string): Promise<void> =>
     void (await seeRun(app, runId, "ended", ({ run }) => run.status === "finished"));
   // Before the first scrape, because the drills are looked up only every five minutes.
-  await waitForEnd(await startRun("no-leader", {}, true));
+  await waitForEnd(await startRun("sealed-node", { node: (await cluster.activeNode()).name }, true));
   await createDrillRecords(app.core.store.records).put("prod", "local", { ...PASSED_DRILL, startedAt: Date.now() });
   const second = resources.use(await serveProcess(configFile, env));
   const home = join(directory, "prometheus");
