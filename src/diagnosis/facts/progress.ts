@@ -179,8 +179,9 @@ function lastServed(
   return at - (last.servedAt ?? 0) < LATER_PAUSE_MS ? last.servedAt : undefined;
 }
 
-function isStillGrowing({ growsSince, grewAt }: LeaderlessState, at: Timestamp): boolean {
-  return at - grewAt < (grewAt === growsSince ? PAUSE_MS : LATER_PAUSE_MS);
+/** The writes of a single takeover can fall into several polls, so only growth that has lasted shows repeated failures. */
+function isStillGrowing({ grewAt, growsSince = grewAt }: LeaderlessState, at: Timestamp): boolean {
+  return at - grewAt < (grewAt - growsSince < PAUSE_MS ? PAUSE_MS : LATER_PAUSE_MS);
 }
 
 function isReplaced(last: LeaderlessState | undefined, lead: LeaderStatus): boolean {

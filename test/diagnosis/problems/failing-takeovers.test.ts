@@ -6,15 +6,15 @@ import { textWith } from "../../support/text-matchers.ts";
 import { NOW, buildClusterState } from "../cluster-state.ts";
 import { evaluateCluster, type ClusterMemory } from "../../../src/diagnosis/evaluation/evaluate.ts";
 
-/** Polls two standbys without a leader every 10 s, with these raft indexes. */
-function evaluateIndexes(indexes: readonly number[]) {
+/** Polls two standbys without a leader, with these raft indexes. */
+function evaluateIndexes(indexes: readonly number[], everyMs = 10_000) {
   let before: ClusterMemory | undefined;
   for (const [index, committed] of indexes.entries()) {
     const standby = {
       health: { haConnectionHealthy: false },
       leader: { leaderAddress: "", raftCommittedIndex: committed },
     };
-    const at = NOW + index * 10_000;
+    const at = NOW + index * everyMs;
     const state = buildClusterState({
       at,
       nodes: { "vault-0": "closed", "vault-1": standby, "vault-2": standby },
@@ -27,7 +27,7 @@ function evaluateIndexes(indexes: readonly number[]) {
   throw new Error("no index was given");
 }
 
-const pollIndexes = (indexes: readonly number[]) => evaluateIndexes(indexes).problems;
+const pollIndexes = (indexes: readonly number[], everyMs?: number) => evaluateIndexes(indexes, everyMs).problems;
 
 it.each([
   [[85, 87], 0],
@@ -45,6 +45,12 @@ it("is reported while raft goes on and no node leads", () => {
 it("lasts through the pauses that OpenBao makes between two tries, and ends after half a minute without one", () => {
   expect(pollIndexes([47, 124, 142, 142, 142, 145])).toMatchObject([{ since: NOW + 10_000 }]);
   expect(pollIndexes([47, 124, 142, 142, 142, 142])).toEqual([]);
+});
+
+it.each([2000, 5000])("ends after ten seconds if two polls %i ms apart saw the writes of one takeover", (everyMs) => {
+  const standstill = Array.from({ length: 10_000 / everyMs }, () => 89);
+
+  expect(pollIndexes([85, 87, 89, ...standstill], everyMs)).toEqual([]);
 });
 
 it("is not there without a majority, when the index stands still, nor after the first election", () => {
