@@ -1,5 +1,5 @@
 # What is built: the same `dist` that `npm install` gives people, and the SBOM.
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
@@ -10,12 +10,12 @@ RUN node tools/build.js
 RUN node tools/shipped.js sbom > sbom.cdx.json
 
 # The packages that are not bundled into `dist`.
-FROM node:24-slim AS packages
+FROM node:26-slim AS packages
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund
 
-FROM node:24-slim
+FROM node:26-slim
 ENV NODE_ENV=production
 # Where every subcommand looks, so that `docker exec` and `kubectl exec` need no --config.
 ENV SEALWATCH_CONFIG=/etc/sealwatch/config.yaml

@@ -90,7 +90,7 @@ async function bundle(entries, base, dir, groups = []) {
     // No warning for a lazy import of a file that `serve` loads anyway. In a checkout, it still speeds up other
     // subcommands.
     checks: { ineffectiveDynamicImport: false },
-    transform: { target: "node22.19" },
+    transform: { target: "node26" },
     output: {
       dir,
       chunkFileNames: "chunks/[name]-[hash].js",
@@ -108,10 +108,11 @@ async function bundle(entries, base, dir, groups = []) {
 }
 
 async function compile() {
+  const scripts = await startedByPath();
   const bundles = await Promise.all([
     bundle(["main.ts", "index.ts"], src, dist, Object.entries(STEPS).map(chunkOf)),
     // These entry points need little of the main program's chunks, so they are bundled separately.
-    bundle(["healthcheck.ts", ...(await startedByPath())], src, dist),
+    bundle(["healthcheck.ts", ...scripts], src, dist),
   ]);
   await nameBundled(bundles.flat());
 }

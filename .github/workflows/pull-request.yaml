@@ -14,7 +14,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The tests mount small disks, and make namespaces for restored servers.
       options: --privileged --init
     steps:

@@ -70,8 +70,9 @@ export async function openSlack(parts: SlackDependencies): Promise<SlackBot> {
     silencer: openSilencer(parts),
     identify: people.bySlack,
     accountOf: people.slackAccount,
-    refreshPersonalTokens: async () =>
-      void (await readPersonalTokens(reloadable.config.current().access.people, { env })),
+    refreshPersonalTokens: async () => {
+      await readPersonalTokens(reloadable.config.current().access.people, { env });
+    },
     forgetGroups: people.forgetSlack,
     approvers: async (gate) => await slackApprovers(people, gate, reloadable.config.current().access.groups),
     memberOf: ({ id }) => people.memberOf(id),

@@ -9,5 +9,5 @@ import { shippedCache } from "./shipped-cache.ts";
 if (process.argv.includes("--shipped")) await shippedCache.fill(validateShipped, { isBuild: true });
 else
   process.once("message", (settings: RunbookSettings) => {
-    void loadRunbooks(settings).then((catalog) => process.send?.(catalog, () => process.disconnect()));
+    void loadRunbooks(settings).then((catalog) => process.send?.(catalog, () => process.disconnect?.()));
   });

@@ -143,7 +143,9 @@ function runsSubsystem({ config, runs }: SubsystemContext): Subsystem {
   return {
     name: "runs",
     needs: "store",
-    start: async () => void (await (config.slack === undefined ? runs.beginIfOpen() : runs.begin())),
+    start: async () => {
+      await (config.slack === undefined ? runs.beginIfOpen() : runs.begin());
+    },
     check: runs.beginIfOpen,
     stop: runs.stop,
   };

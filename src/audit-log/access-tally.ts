@@ -90,10 +90,8 @@ export function createAccessTally({ paths, failures, limits }: TallyOptions): Ac
   const shownPaths = new ShownPaths();
   const totals = { requests: 0, errors: 0, more: 0, unlisted: 0 };
 
-  const countRequest = (held: TrackedActor | undefined, record: AuditRecord): void => {
+  const countRequest = (held: TrackedActor, record: AuditRecord): void => {
     const { operation, failure } = record;
-    totals.requests++;
-    if (held === undefined) return void totals.more++;
     held.requests++;
     const location = showLocation(record);
     const listed = [
@@ -120,7 +118,11 @@ export function createAccessTally({ paths, failures, limits }: TallyOptions): Ac
     const key = requestId === "" ? `${actor.accessor} ${record.path}` : requestId;
     const before = requestId === "" && record.type === "request" ? undefined : seen.get(key);
     const held = actors.meet(actor, record);
-    if (before === undefined) countRequest(held, record);
+    if (before === undefined) {
+      totals.requests++;
+      if (held === undefined) totals.more++;
+      else countRequest(held, record);
+    }
     if (failed && before !== "failed") countError(held);
     seen.set(key, failed || before === "failed" ? "failed" : "well");
     if (held !== undefined && match === "actor") held.wanted = true;

@@ -103,7 +103,10 @@ function simulateMachines(
       await cluster.start(node);
       if (empty.delete(node)) cluster.rejoin(node);
     },
-    setTlsKey: async (node, exists) => void (exists ? keyless.delete(node) : keyless.add(node)),
+    setTlsKey: async (node, exists) => {
+      if (exists) keyless.delete(node);
+      else keyless.add(node);
+    },
     install: (node) => void installed.add(node),
     destroy: async (node) => {
       await cluster.stop(node);

@@ -42,7 +42,11 @@ export async function setUpSecretAccess(cluster: OpenBaoCluster): Promise<Secret
       const node = cluster.nodes[turn++ % cluster.nodes.length];
       if (node !== undefined) await cluster.call(node, "GET", path, undefined, checkout);
     },
-    delete: async () => void (await call("DELETE", path, undefined, dave)),
-    undelete: async () => void (await call("PUT", `secret/undelete/${SECRET}`, { versions: [1] }, dave)),
+    delete: async () => {
+      await call("DELETE", path, undefined, dave);
+    },
+    undelete: async () => {
+      await call("PUT", `secret/undelete/${SECRET}`, { versions: [1] }, dave);
+    },
   };
 }

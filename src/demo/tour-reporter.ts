@@ -35,8 +35,9 @@ export function createTourReporter(demo: DemoEnvironment, io: Output, stepTimeou
     title: (text) => io.out(`\n${text}`),
     say: (text) => io.out(`    ${text}`),
     see,
-    metric: async (what, name, wanted) =>
-      void (await see(what, async () => await readMetric(demo.app.address, name, wanted))),
+    metric: async (what, name, wanted) => {
+      await see(what, async () => await readMetric(demo.app.address, name, wanted));
+    },
     message: async (what, fits) => await see(what, async () => demo.slack.messages().find(fits)),
     run: async (what, id, fits) =>
       await see(what, async () => {

@@ -76,7 +76,9 @@ export function createStoredMemory({ store, version, timers, logger }: StoredMem
         logger.warn("cannot read what was seen of the clusters before", { why: toFailure(error).message });
       }
     },
-    flush: async () => void (await Promise.all([...held.keys()].map(write))),
+    flush: async () => {
+      await Promise.all([...held.keys()].map(write));
+    },
   };
 }
 

@@ -57,7 +57,9 @@ export function createRequests(login: KubernetesLogin, setting = "kubernetes.kub
       await attempt(request, options, (error) =>
         statuses.includes(kubernetesStatusOf(error) ?? 0) ? undefined : failRead(request, error),
       ),
-    change: async (request, options) => void (await attempt(request, options, (error) => failChange(request, error))),
+    change: async (request, options) => {
+      await attempt(request, options, (error) => failChange(request, error));
+    },
   };
 }
 

@@ -23,6 +23,8 @@ export function withMetricsListener(api: VaultTransport, listener: VaultTranspor
       request.path === sysMetrics.path && request.token !== "none"
         ? await listener.stream({ ...request, token: "none" })
         : await api.stream(request),
-    close: async (when) => void (await Promise.all([api.close(when), listener.close(when)])),
+    close: async (when) => {
+      await Promise.all([api.close(when), listener.close(when)]);
+    },
   };
 }

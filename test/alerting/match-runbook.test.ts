@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { matchRunbook, type MatchableRunbook } from "../../src/alerting/match-runbook.ts";
 
 const runbooks: readonly MatchableRunbook[] = [
@@ -78,12 +78,12 @@ describe("matching an alert to a runbook", () => {
     expect(matchRunbook(labels, runbooks)?.inputs).toEqual({ cluster: "prod" });
   });
 
-  it("only ever gives declared inputs, and only values that a label has", () => {
+  it("only ever gives declared inputs, and only values that a label has", async () => {
     const labels = fc.dictionary(
       fc.constantFrom(...Object.keys(full), "runbook", "alertname", "toString"),
       fc.string(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(labels, (given) => {
         const match = matchRunbook({ alertname: "VaultNodeSealed", ...given }, runbooks);
         const declared = runbooks.find(({ id }) => id === match?.runbook)?.inputs ?? {};

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Identity } from "../../src/people/access/identity.ts";
 import type { Actor, Role } from "../../src/people/access/person.ts";
 import type { RunCommand } from "../../src/runs/engine/commands.ts";
@@ -104,7 +104,7 @@ describe("one human, one vote", () => {
   it("holds through any sequence of renames, reloads and interfaces", async () => {
     let passed = 0;
     await fc.assert(
-      fc.asyncProperty(fc.array(act, { minLength: 3, maxLength: 12 }), async (acts) => {
+      fc.property(fc.array(act, { minLength: 3, maxLength: 12 }), async (acts) => {
         const fixture = openPeopleFixture({});
         fixture.slack.groups.set("S0OPS", new Set(NAMES.map((name) => entry(name).slack)));
         const counted: string[] = [];

@@ -21,7 +21,9 @@ async function notifications(open: readonly LoadedRun[], groups: readonly AlertG
   await syncAlertStatus({
     runs: {
       list: async () => await Promise.resolve(open),
-      noteAlert: async (key, status) => void (await Promise.resolve(heard.push(`${key} ${status}`))),
+      noteAlert: async (key, status) => {
+        await Promise.resolve(heard.push(`${key} ${status}`));
+      },
     },
     alerts: { get: async (key) => await Promise.resolve(groups.find((each) => each.key === key)) },
     logger: silentLogger,

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createByteFilter } from "../../src/audit-log/byte-filter.ts";
 import { openLog, STDIN } from "../../src/audit-log/open-log.ts";
 import { searchLogs } from "../../src/audit-log/search-log.ts";
@@ -78,7 +78,7 @@ it("finds exactly what a full parse finds", async () => {
   const lines = fc.array(line, { minLength: 10, maxLength: 40 });
   const mode = fc.constantFrom("always", "after-match");
   await fc.assert(
-    fc.asyncProperty(lines, filter, fc.boolean(), mode, async (log, wanted, paths, filtersBytes) => {
+    fc.property(lines, filter, fc.boolean(), mode, async (log, wanted, paths, filtersBytes) => {
       const logs = [async () => await openLog(STDIN, { stdin: Readable.from([Buffer.from(log.join("\n"))]), signal })];
       const options = { logs, filter: wanted, paths, onProgress: () => {} };
 

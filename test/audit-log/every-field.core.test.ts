@@ -1,6 +1,6 @@
 /* No list of fields is kept here: the test watches which ones the code reads, and plants a secret in each. */
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ClusterActivity } from "../../src/audit-log/activity/cluster-activity.ts";
 import { recordOf } from "../../src/audit-log/audit-record.ts";
 import { openLog, STDIN } from "../../src/audit-log/open-log.ts";
@@ -135,7 +135,7 @@ describe("a secret in any field that is read", () => {
       const record = { ...base, request: { ...base.request, namespace: { path: "" } } };
       const fields = fieldsOf(record);
       await fc.assert(
-        fc.asyncProperty(secrets, fc.boolean(), async (secret, isAdded) => {
+        fc.property(secrets, fc.boolean(), async (secret, isAdded) => {
           for (const field of fields) {
             const planted = withField(record, field, (old) => plant(old, secret, isAdded)) as Call;
             // The planted records are mixed with a success and a failure, so that the stored difference between them is
@@ -149,11 +149,11 @@ describe("a secret in any field that is read", () => {
     },
   );
 
-  it("leaves no line of a server's log", () => {
+  it("leaves no line of a server's log", async () => {
     const line = { "@level": "error", "@message": "failed", "@timestamp": new Date(NOW).toISOString() };
     const fields = [line, { "@level": "error" }, {}].flatMap((each) => fieldsRead(each, fromJson));
     expect(fields).toContainEqual(["error"]);
-    fc.assert(
+    await fc.assert(
       fc.property(secrets, fc.constantFrom(...fields), fc.boolean(), (secret, field, isAdded) => {
         const text = JSON.stringify(withField(line, field, (old) => plant(old, secret, isAdded)));
 
@@ -180,7 +180,7 @@ describe("the name in a login", () => {
 
   it("is kept nowhere if it never succeeded", async () => {
     await fc.assert(
-      fc.asyncProperty(passwords, async (password) => {
+      fc.property(passwords, async (password) => {
         const records = attempts(password).flatMap((record) => Array.from({ length: 22 }, () => record));
 
         expect(await everyOutputOf(records)).not.toMatch(/zqxv/iu);

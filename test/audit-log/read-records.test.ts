@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { openLog, STDIN } from "../../src/audit-log/open-log.ts";
 import { searchLogs, type LogSearchResult } from "../../src/audit-log/search-log.ts";
 import { settle } from "../support/contracts/action.contract.ts";
@@ -85,9 +85,9 @@ describe("a log gives the same result", () => {
 
   it("wherever a runtime cuts its lines, however two streams interleave, and wherever the file is rotated", async () => {
     const sizes = fc.record({ part: fc.integer({ min: 1, max: 300 }), pieceBytes: fc.integer({ min: 1, max: 999 }) });
-    const turns = fc.infiniteStream(fc.boolean());
+    const turns = fc.iterator(fc.boolean(), { minLength: Infinity });
     await fc.assert(
-      fc.asyncProperty(sizes, turns, fc.nat(), async ({ part, pieceBytes }, isOut, rotation) => {
+      fc.property(sizes, turns, fc.nat(), async ({ part, pieceBytes }, isOut, rotation) => {
         const out = ["a", "b"].flatMap((name) => cri(lineOf(name, "€€€"), "stdout", part));
         const err = [...cri(lineOf("c", "€€€"), "stderr", part)];
         const lines: Buffer[] = [];

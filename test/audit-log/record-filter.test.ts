@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { recordOf as toRecord, type AuditRecord, type NamedToken } from "../../src/audit-log/audit-record.ts";
 import { createRecordMatcher, createValueFinder, type Match } from "../../src/audit-log/record-filter.ts";
 
@@ -77,7 +77,7 @@ describe("a search for values", () => {
     expect(find(recordOf({}), '{"password":"my password","a":{"password" : "\\x"},"cut":"password')).toEqual([]);
   });
 
-  it("finds what searching for each value in the whole line finds", () => {
+  it("finds what searching for each value in the whole line finds", async () => {
     const digits = fc.constantFrom("aa", "ab", "ba", "a", "");
     const word = fc.oneof(
       digits.map(hash),
@@ -100,7 +100,7 @@ describe("a search for values", () => {
       plain: fc.array(fc.constantFrom("plain", "other"), { maxLength: 2 }),
     });
     const seen = new Set<Match | undefined>();
-    fc.assert(
+    await fc.assert(
       fc.property(given, ({ words, accessor, clientToken, issued, hashes: wanted, plain }) => {
         const record = recordOf({ actor: tokenOf(accessor), clientTokens: [clientToken], issued });
         const line = words.join("");

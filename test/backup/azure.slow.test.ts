@@ -19,8 +19,9 @@ describeWith(["azurite"], "a container of Azure Blob Storage", () => {
   });
   afterAll(async () => await azurite[Symbol.asyncDispose]());
 
-  const put = async (container: ContainerClient, name: string, bytes: Buffer, options = {}) =>
-    void (await container.getBlockBlobClient(name).upload(bytes, bytes.length, options));
+  const put = async (container: ContainerClient, name: string, bytes: Buffer, options = {}) => {
+    await container.getBlockBlobClient(name).upload(bytes, bytes.length, options);
+  };
 
   backupStorageContract(
     async (suffix): Promise<StorageFixture> => {
@@ -34,8 +35,12 @@ describeWith(["azurite"], "a container of Azure Blob Storage", () => {
           await waitFor("the next second", async () => Math.floor(Date.now() / 1000) > second || undefined);
         },
         copy: async (from, to) => await put(container, to, await container.getBlobClient(from).downloadToBuffer()),
-        remove: async () => void (await container.delete()),
-        [Symbol.asyncDispose]: async () => void (await container.deleteIfExists()),
+        remove: async () => {
+          await container.delete();
+        },
+        [Symbol.asyncDispose]: async () => {
+          await container.deleteIfExists();
+        },
       };
     },
     { largeBytes: 2 * PART_BYTES + 1000 },

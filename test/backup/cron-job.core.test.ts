@@ -70,8 +70,9 @@ describeWith(["kube-apiserver", "etcd", "helm"], "a CronJob on a real API server
       if (isThere) await api.admin("DELETE", `${CRON_JOBS}/${name}`);
       isThere = false;
     };
-    const setStatus = async (status: object) =>
-      void (await api.admin("PATCH", `${CRON_JOBS}/${name}/status`, { status }));
+    const setStatus = async (status: object) => {
+      await api.admin("PATCH", `${CRON_JOBS}/${name}/status`, { status });
+    };
     return {
       destination: destinationOf({ name, kubeconfigFile }),
       setStatus,

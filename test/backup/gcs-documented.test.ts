@@ -49,7 +49,10 @@ async function serveUploads({ arrives = (body) => body, losesAnswers = false }: 
       headers["x-goog-hash"] as string,
     );
     if (isWhole && isRight) state.object = state.held;
-    if (losesAnswers && !seenRanges.has(range)) return void (seenRanges.add(range) && response.destroy());
+    if (losesAnswers && !seenRanges.has(range)) {
+      if (seenRanges.add(range)) response.destroy();
+      return;
+    }
     if (!isWhole) return void response.writeHead(308, { range: `bytes=0-${state.held.length - 1}` }).end();
     return json(
       response,

@@ -30,7 +30,9 @@ describeWith(["fake-gcs-server"], "a bucket of Google Cloud Storage", () => {
           const now = Date.now();
           await waitFor("the next millisecond", async () => Date.now() > now || undefined);
         },
-        copy: async (from, to) => void (await gcs.call("POST", `${bucket}/o/${from}/copyTo/b/${bucket}/o/${to}`)),
+        copy: async (from, to) => {
+          await gcs.call("POST", `${bucket}/o/${from}/copyTo/b/${bucket}/o/${to}`);
+        },
         remove: async () => {
           for (const key of await keysOf(storage)) await gcs.call("DELETE", `${bucket}/o/${encodeURIComponent(key)}`);
           await gcs.call("DELETE", bucket);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { BackupListing } from "../../src/backup/listing.ts";
 import { createBucketDestination } from "../../src/backup/destinations/bucket.ts";
 import { listedBucket } from "./listed-bucket.ts";
@@ -122,7 +122,7 @@ const anyRemoval = fc
 
 async function agreesWithFullListing(change: fc.Arbitrary<Change>, part: (listing: BackupListing) => unknown) {
   let incremental = 0;
-  const agrees = fc.asyncProperty(fc.array(change, { minLength: 1, maxLength: 8 }), async (changes) => {
+  const agrees = fc.property(fc.array(change, { minLength: 1, maxLength: 8 }), async (changes) => {
     const on = await createFixture();
     for (const apply of changes) {
       apply(on);

@@ -50,15 +50,17 @@ export async function openS3Fixture(
   return {
     Bucket,
     destination: createS3Destination(s3Options(endpoint, Bucket, more)),
-    put: async (Key, bytes = 2000) =>
-      void (await client.send(new PutObjectCommand({ Bucket, Key, Body: Buffer.alloc(bytes, "x") }))),
+    put: async (Key, bytes = 2000) => {
+      await client.send(new PutObjectCommand({ Bucket, Key, Body: Buffer.alloc(bytes, "x") }));
+    },
     // S3 reports whole seconds: the next object is newer only in the next one.
     tick: async () => {
       const second = thisSecond();
       await waitFor("the next second", async () => await Promise.resolve(thisSecond() > second ? true : undefined));
     },
-    copy: async (from, Key) =>
-      void (await client.send(new CopyObjectCommand({ Bucket, Key, CopySource: `${Bucket}/${from}` }))),
+    copy: async (from, Key) => {
+      await client.send(new CopyObjectCommand({ Bucket, Key, CopySource: `${Bucket}/${from}` }));
+    },
     unfinished: async () => (await client.send(new ListMultipartUploadsCommand({ Bucket }))).Uploads?.length ?? 0,
     remove: async () => {
       const { Contents = [] } = await client.send(new ListObjectsV2Command({ Bucket }));

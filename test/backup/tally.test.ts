@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { BackupListing, BackupObject, NameKind } from "../../src/backup/listing.ts";
 import { createTally } from "../../src/backup/tally.ts";
 
@@ -44,8 +44,8 @@ function expected(list: readonly Entry[]): Pick<BackupListing, "objects" | "newe
 }
 
 describe("createTally", () => {
-  it("finds the newest and the one before it of whatever lies there", () => {
-    fc.assert(
+  it("finds the newest and the one before it of whatever lies there", async () => {
+    await fc.assert(
       fc.property(entries, (list) => {
         expect(tallied(list)).toMatchObject(expected(list));
       }),
@@ -53,8 +53,8 @@ describe("createTally", () => {
     );
   });
 
-  it("gives the same listing in whatever order a destination lists its objects", () => {
-    fc.assert(
+  it("gives the same listing in whatever order a destination lists its objects", async () => {
+    await fc.assert(
       fc.property(
         entries.chain((list) =>
           fc.tuple(fc.constant(list), fc.shuffledSubarray([...list], { minLength: list.length })),

@@ -70,7 +70,9 @@ describe("a write to a directory", () => {
     await using directory = await temporaryDirectory();
     await using disk = new AsyncDisposableStack();
     await promisify(execFile)("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", directory.path]);
-    disk.defer(async () => void (await promisify(execFile)("umount", [directory.path])));
+    disk.defer(async () => {
+      await promisify(execFile)("umount", [directory.path]);
+    });
     const destination = createDirectoryDestination({ name: "nfs", directory: directory.path, suffix: ".snap" });
     await writeFile(join(directory.path, "old.snap"), wholeSnapshot());
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { COMMAND_NAMES } from "../../src/cli/help/overview.ts";
 import { createProgram, main } from "../../src/cli/main.ts";
 import { wrapLine, wrapping } from "../../src/cli/wrap.ts";
@@ -14,9 +14,9 @@ async function onScreen(...args: readonly string[]): Promise<string> {
 }
 
 describe("wrapping", () => {
-  it("keeps every word whole and every line within the width", () => {
+  it("keeps every word whole and every line within the width", async () => {
     const texts = fc.array(fc.stringMatching(/^[a-z0-9-]{1,18}$/u), { minLength: 1, maxLength: 50, size: "max" });
-    fc.assert(
+    await fc.assert(
       fc.property(texts, fc.integer({ min: 30, max: 120 }), (words, width) => {
         const lines = wrapLine(`  PROBLEM  ${words.join(" ")}`, width);
         expect(lines.join(" ").trim().split(/ +/u)).toEqual(["PROBLEM", ...words]);

@@ -32,7 +32,7 @@ const KEY = createPrivateKey({
 /** A disk that holds these files and directories and nothing else; `texts` adds or removes files. */
 export function fakeDisk(texts: Readonly<Record<string, string | undefined>> = {}): ConfigReaders {
   const files: Readonly<Record<string, string | undefined>> = {
-    "/etc/sealwatch/ca.pem": `${CERTIFICATE}${String(KEY)}`,
+    "/etc/sealwatch/ca.pem": `${CERTIFICATE}${KEY}`,
     "/run/secrets/vault-token": "reader\n",
     ...texts,
   };

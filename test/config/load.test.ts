@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { loadConfig, type ConfigLoadResult } from "../../src/config/load.ts";
 import { formatFinding } from "../../src/lib/finding.ts";
 import { textLike } from "../support/text-matchers.ts";
@@ -169,7 +169,7 @@ investigations: { directory: /not/mounted/either/lists }
       )
       .map(([at, remove, insert]) => good.slice(0, at) + insert + good.slice(at + remove));
     await fc.assert(
-      fc.asyncProperty(fc.oneof(edited, fc.string({ unit: "binary" })), async (text) => {
+      fc.property(fc.oneof(edited, fc.string({ unit: "binary" })), async (text) => {
         const loading = await load(text);
         if (!loading.ok) expect(loading.findings.length).toBeGreaterThan(0);
       }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expiringWithin, expiryBuckets, type ExpiryBucket } from "../../src/exporter/collectors/leases.ts";
 
 const MINUTE_MS = 60_000;
@@ -45,10 +45,10 @@ describe("expiringWithin", () => {
     expect(expiringWithin(narrow, at("03:12"), 5 * MINUTE_MS)).toBe(110);
   });
 
-  it("is never less than what expires, whenever and in buckets of whatever width up to an hour", () => {
+  it("is never less than what expires, whenever and in buckets of whatever width up to an hour", async () => {
     const widths = fc.constantFrom(1, 5, 10, 30, 60).map((minutes) => minutes * MINUTE_MS);
     const expiries = fc.array(fc.integer({ min: 0, max: 26 * HOUR_MS }), { maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(widths, expiries, fc.constantFrom(5, 60, 1440), (width, times, minutes) => {
         const now = at("00:00");
         const rounded = times.map((time) => ({ at: Math.round((now + time) / width) * width, leases: 1 }));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseSample } from "../../src/vault/telemetry/text-format.ts";
 
 describe("parseSample", () => {
@@ -33,9 +33,9 @@ describe("parseSample", () => {
     expect(parseSample(line)).toBeUndefined();
   });
 
-  it("ends without throwing on any text", () => {
+  it("ends without throwing on any text", async () => {
     const part = fc.oneof(fc.string(), fc.constantFrom("a", " ", "{", "}", "=", '"', "\\", ",", "1"));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part), (parts) => {
         expect(parseSample(parts.join(""))?.value).not.toBeNaN();
       }),

@@ -119,7 +119,9 @@ export async function createFullFixture(): Promise<FullFixture> {
   return {
     clusters,
     collectors,
-    stop: async () => void (await Promise.all(working.map(async ({ background }) => await background?.stop()))),
+    stop: async () => {
+      await Promise.all(working.map(async ({ background }) => await background?.stop()));
+    },
   };
 }
 

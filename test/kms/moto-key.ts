@@ -27,12 +27,18 @@ export async function createMotoKey(endpoint: string, alias: string) {
       await client.send(new RotateKeyOnDemandCommand({ KeyId }));
       return (await client.send(new ListKeyRotationsCommand({ KeyId }))).Rotations?.at(-1)?.RotationDate?.getTime();
     },
-    disable: async () => void (await client.send(new DisableKeyCommand({ KeyId }))),
-    enable: async () => void (await client.send(new EnableKeyCommand({ KeyId }))),
+    disable: async () => {
+      await client.send(new DisableKeyCommand({ KeyId }));
+    },
+    enable: async () => {
+      await client.send(new EnableKeyCommand({ KeyId }));
+    },
     /** Returns the time of the deletion. */
     scheduleDeletion: async () =>
       (await client.send(new ScheduleKeyDeletionCommand({ KeyId, PendingWindowInDays: 7 }))).DeletionDate?.getTime(),
-    cancelDeletion: async () => void (await client.send(new CancelKeyDeletionCommand({ KeyId }))),
+    cancelDeletion: async () => {
+      await client.send(new CancelKeyDeletionCommand({ KeyId }));
+    },
     [Symbol.dispose]: () => client.destroy(),
   };
 }

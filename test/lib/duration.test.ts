@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatDuration, parseDuration } from "../../src/lib/duration.ts";
 
 describe("parseDuration", () => {
@@ -30,8 +30,8 @@ describe("parseDuration", () => {
     expect(parseDuration(text)).toBeUndefined();
   });
 
-  it("never throws", () => {
-    fc.assert(
+  it("never throws", async () => {
+    await fc.assert(
       fc.property(fc.string(), (text) => expect(["number", "undefined"]).toContain(typeof parseDuration(text))),
     );
   });
@@ -54,7 +54,7 @@ describe("formatDuration", () => {
     expect(formatDuration(milliseconds)).toBe(text);
   });
 
-  it("is read back as what it was, when two units are enough to say it", () => {
+  it("is read back as what it was, when two units are enough to say it", async () => {
     const exact = fc.oneof(
       fc.integer({ min: 0, max: 999 }),
       fc.integer({ min: 1, max: 3599 }).map((seconds) => seconds * 1000),
@@ -62,15 +62,15 @@ describe("formatDuration", () => {
       fc.integer({ min: 1, max: 24 * 365 }).map((hours) => hours * 3_600_000),
     );
 
-    fc.assert(
+    await fc.assert(
       fc.property(exact, (milliseconds) => {
         expect(parseDuration(formatDuration(milliseconds).replaceAll(" ", ""))).toBe(milliseconds);
       }),
     );
   });
 
-  it("never says more than there was, and loses less than the smaller of its two units", () => {
-    fc.assert(
+  it("never says more than there was, and loses less than the smaller of its two units", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 1_000_000 }), (seconds) => {
         const read = parseDuration(formatDuration(seconds * 1000).replaceAll(" ", "")) ?? Number.NaN;
 

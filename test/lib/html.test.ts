@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Html, html } from "../../src/lib/html.ts";
 
 const ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', "#39": "'" };
@@ -29,8 +29,8 @@ describe("html", () => {
     expect(html`<p>${value}</p>`.text).toBe(`<p>${text}</p>`);
   });
 
-  it("lets no value open a tag, end an attribute or begin an entity, and loses none of it", () => {
-    fc.assert(
+  it("lets no value open a tag, end an attribute or begin an entity, and loses none of it", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary" }), (value) => {
         const { text } = html`${value}`;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { canonicalJson, isSameData, type Json } from "../../src/lib/json.ts";
 
 const anyJson = fc.jsonValue() as fc.Arbitrary<Json>;
@@ -26,20 +26,20 @@ describe("canonicalJson", () => {
     expect(canonicalJson({ id: "G1", phrase } as unknown as Json)).toBe(`{"id":"G1"}`);
   });
 
-  it("is read back as what was written", () => {
-    fc.assert(
+  it("is read back as what was written", async () => {
+    await fc.assert(
       fc.property(anyJson, (value) => {
         expect(JSON.parse(canonicalJson(value))).toEqual(JSON.parse(JSON.stringify(value)));
       }),
     );
   });
 
-  it("is one text for equal values, in whatever order their keys were set", () => {
-    fc.assert(fc.property(anyJson, (value) => expect(canonicalJson(reversed(value))).toBe(canonicalJson(value))));
+  it("is one text for equal values, in whatever order their keys were set", async () => {
+    await fc.assert(fc.property(anyJson, (value) => expect(canonicalJson(reversed(value))).toBe(canonicalJson(value))));
   });
 
-  it("is two texts for two values", () => {
-    fc.assert(
+  it("is two texts for two values", async () => {
+    await fc.assert(
       fc.property(anyJson, anyJson, (left, right) => {
         const same =
           JSON.stringify(JSON.parse(canonicalJson(left))) === JSON.stringify(JSON.parse(canonicalJson(right)));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createLiveList } from "../../src/lib/live-list.ts";
 
 type Entry = { readonly name: string; readonly port: number };
@@ -35,10 +35,10 @@ describe("createLiveList", () => {
     expect(list.items).toEqual([first]);
   });
 
-  it("has after any changes what the last entries say, in their order, in the array that was there at first", () => {
+  it("has after any changes what the last entries say, in their order, in the array that was there at first", async () => {
     const entry = fc.record({ name: fc.constantFrom("a", "b", "c", "d"), port: fc.nat(2) });
     const entries = fc.uniqueArray(entry, { selector: ({ name }) => name });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(entries, { minLength: 1 }), (changes) => {
         const list = createLiveList(make);
         const { items } = list;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { nearest, suggestion } from "../../src/lib/nearest.ts";
 
 const known = ["vault.seal-status", "vault.raft-peers", "vault.remove-raft-peer", "timeout"];
@@ -22,8 +22,8 @@ describe("nearest", () => {
     expect(nearest(typed, among)).toBeUndefined();
   });
 
-  it("finds every known name by itself", () => {
-    fc.assert(
+  it("finds every known name by itself", async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.stringMatching(/^[a-z]{1,12}$/u), { minLength: 1 }), (names) => {
         for (const name of names) expect(nearest(name, names)).toBe(name);
       }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { tallyAfterRemoval, tally } from "../../src/diagnosis/observation/topology.ts";
 import { quorum } from "../../src/lib/raft.ts";
 
@@ -15,8 +15,8 @@ describe("quorum", () => {
     expect(quorum(voters)).toBe(needed);
   });
 
-  it("is the smallest count of which two always share a voter", () => {
-    fc.assert(
+  it("is the smallest count of which two always share a voter", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 99 }), (voters) => {
         expect(2 * quorum(voters)).toBeGreaterThan(voters);
         expect(2 * (quorum(voters) - 1)).toBeLessThanOrEqual(voters);
@@ -56,8 +56,8 @@ describe("a removal", () => {
     expect(tallyAfterRemoval(raft({ voters: 5, healthy: 4 }), member)).toMatchObject(after);
   });
 
-  it("never lowers the margin by taking out a dead voter", () => {
-    fc.assert(
+  it("never lowers the margin by taking out a dead voter", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 2, max: 9 }), fc.nat(8), (voters, dead) => {
         const before = { voters, healthy: Math.max(0, voters - 1 - dead) };
         expect(tallyAfterRemoval(raft(before), `vault-${voters - 1}`).tolerance).toBeGreaterThanOrEqual(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { groupLog } from "../../src/actions/shared/clients/log-groups.ts";
 import { describeErrors } from "../../src/actions/shared/irrevocable.ts";
 import { redactLines } from "../../src/actions/shared/kubernetes/untrusted-text.ts";
@@ -60,9 +60,9 @@ const QUOTINGS: readonly Form[] = [
 describe("the redaction of a server's text", () => {
   it.each(Object.entries(FORMS))(
     "hides any password in %s, however it is quoted, and keeps the cause",
-    (_name, form) => {
+    async (_name, form) => {
       const quotings = fc.array(fc.constantFrom(...QUOTINGS), { maxLength: 2 });
-      fc.assert(
+      await fc.assert(
         fc.property(passwords, fc.boolean(), quotings, (password, isQuoted, layers) => {
           const error = `cannot parse ${isQuoted ? json(form(password)) : form(password)}: ${CAUSE}`;
           const redacted = redactServerText(layers.reduce((text, quote) => quote(text), error));
@@ -75,9 +75,9 @@ describe("the redaction of a server's text", () => {
     },
   );
 
-  it("is applied by every reader, wherever that shortens the text", () => {
+  it("is applied by every reader, wherever that shortens the text", async () => {
     const forms = fc.constantFrom(...Object.values(FORMS));
-    fc.assert(
+    await fc.assert(
       fc.property(passwords, forms, fc.nat(160), (password, form, words) => {
         const error = `${"a ".repeat(words)}${form(password)}: ${CAUSE}`;
         const shown = [

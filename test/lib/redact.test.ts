@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findSecretsInText } from "../../src/lib/document/read-document.ts";
 import { findSecret, redact } from "../../src/lib/secret.ts";
 
@@ -145,14 +145,14 @@ describe("redact", () => {
     expect(redact(secrets.map(({ text }) => text).join("\n"))).not.toMatch(/[A-Za-z0-9+/]{24}/u);
   });
 
-  it("leaves nothing that findSecret would find, whatever stands beside the secrets", () => {
+  it("leaves nothing that findSecret would find, whatever stands beside the secrets", async () => {
     const glue = fc.oneof(
       fc.string({ maxLength: 4 }),
       fc.constantFrom("", " ", "/", "+", "=", "-", "_", ".", "\n", "eyJ", "s."),
     );
     const piece = fc.tuple(glue, fc.constantFrom(...secrets.map(({ text }) => text)), glue);
 
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 6 }), (pieces) => {
         expect(findSecret(redact(pieces.flat().join("")))).toBeUndefined();
       }),
@@ -160,8 +160,8 @@ describe("redact", () => {
     );
   });
 
-  it("finds and removes every share that a cluster can hand out", () => {
-    fc.assert(
+  it("finds and removes every share that a cluster can hand out", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 32, maxLength: 33 }).filter(looksRandom), (bytes) => {
         for (const text of [Buffer.from(bytes).toString("base64"), Buffer.from(bytes).toString("hex")]) {
           expect(redact(`share: ${text}`)).toBe("share: <redacted key share>");

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { scaleOf, formatScaled } from "../../src/lib/chart.ts";
 
 const write = (values: readonly number[], unit: string): readonly string[] =>
@@ -31,8 +31,8 @@ describe("writing values beside each other", () => {
     expect(write(values, unit)).toEqual(words);
   });
 
-  it("writes every number without an exponent of JavaScript's and without a sign before zero", () => {
-    fc.assert(
+  it("writes every number without an exponent of JavaScript's and without a sign before zero", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.double(), { maxLength: 5 }),
         fc.constantFrom("", "s", "bytes", "leases"),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Capability, mergePolicy, renderPolicy, renderPolicyRule } from "../../src/lib/vault-policy.ts";
 
 const capabilities: readonly Capability[] = ["create", "read", "update", "delete", "list", "sudo", "patch"];
@@ -24,11 +24,11 @@ describe("mergePolicy", () => {
     ]);
   });
 
-  it("grants exactly what was requested, once a path, in whatever order it was requested", () => {
+  it("grants exactly what was requested, once a path, in whatever order it was requested", async () => {
     const grants = (list: ReturnType<typeof mergePolicy>) =>
       list.flatMap(({ path, capabilities: held }) => held.map((capability) => `${path} ${capability}`));
 
-    fc.assert(
+    await fc.assert(
       fc.property(rules, (requested) => {
         const merged = mergePolicy(requested);
 

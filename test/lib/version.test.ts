@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compareVersions, parseVersion, type Version } from "../../src/lib/version.ts";
 
 function version(text: string): Version {
@@ -62,9 +62,9 @@ describe("compareVersions", () => {
     expect(compareVersions(version(right), version(left))).toBe(0);
   });
 
-  it("is an order: whichever way round two are compared, and through a third", () => {
+  it("is an order: whichever way round two are compared, and through a third", async () => {
     const some = fc.constantFrom(...ORDER, "1.10.0-rc", "1.10.0-rc.1", "1.10.0-1", "1.10.0-rc-1", "1.10.0-alpha.beta");
-    fc.assert(
+    await fc.assert(
       fc.property(some, some, some, (a, b, c) => {
         const [one, two, three] = [version(a), version(b), version(c)];
         expect(Math.sign(compareVersions(one, two)) + Math.sign(compareVersions(two, one))).toBe(0);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parsers } from "prettier/plugins/markdown";
 import { renderTerminalText as renderForTerminal } from "../../src/cli/run/render-text.ts";
 import { formatFilled, formatRunText } from "../../src/runbook/format-filled.ts";
@@ -229,16 +229,16 @@ describe("a hostile value", () => {
   const runs = { seed: 39, numRuns: 500 };
   const isAuthors = expect.stringMatching(/^https:\/\/a\.example\//u);
 
-  it("adds no link, block or mention in Slack", () => {
+  it("adds no link, block or mention in Slack", async () => {
     const holds = (text: FormattedText) => {
       const { slack } = renderAll(text);
       expect(slack.match(/<[^<>]*>|[<>]/gu)?.map((link) => link.slice(1))).toEqual([isAuthors, isAuthors]);
       expect(slack.split(FENCE)).toHaveLength(3);
     };
-    fc.assert(fc.property(texts, holds), runs);
+    await fc.assert(fc.property(texts, holds), runs);
   });
 
-  it("adds no link, block or tag on the web page", () => {
+  it("adds no link, block or tag on the web page", async () => {
     const holds = (text: FormattedText) => {
       const { web } = renderAll(text);
       expect([...web.matchAll(/<a href="([^"]*)"/gu)].map(([, address]) => address)).toEqual([isAuthors, isAuthors]);
@@ -246,16 +246,16 @@ describe("a hostile value", () => {
       const own = /<\/?(?:p|ul|ol|li|pre|code|b|br|a)(?: start="\d+"| href="[^"<>]*" rel="noreferrer"| \/)?>/gu;
       expect(web.replaceAll(own, "")).not.toMatch(/[<>"]/u);
     };
-    fc.assert(fc.property(texts, holds), runs);
+    await fc.assert(fc.property(texts, holds), runs);
   });
 
-  it("sends no control character to the terminal", () => {
+  it("sends no control character to the terminal", async () => {
     const holds = (text: FormattedText) => {
       const { piped, terminal } = renderAll(text);
       expect(piped).not.toMatch(/(?!\n)\p{Cc}/u);
       expect(terminal.replaceAll(/\p{Cc}\[(?:1|22|36|39)m/gu, "")).not.toMatch(/(?!\n)\p{Cc}/u);
     };
-    fc.assert(fc.property(texts, holds), runs);
+    await fc.assert(fc.property(texts, holds), runs);
   });
 
   it("adds no link, block, mention, heading or cell in the export", async () => {
@@ -269,6 +269,6 @@ describe("a hostile value", () => {
       expect(all("html").filter(({ value = "" }) => !/^<(?:br|\/?pre)>$/u.test(value))).toEqual([]);
       expect(all("text").filter(({ value = "" }) => /@\w/u.test(value))).toEqual([]);
     };
-    await fc.assert(fc.asyncProperty(texts, holds), { ...runs, numRuns: 300 });
+    await fc.assert(fc.property(texts, holds), { ...runs, numRuns: 300 });
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { defaultText, inputDefault, readInputText, readInputValue } from "../../src/runbook/input-value.ts";
 import { AnswerSpec, Input } from "../../src/runbook/input-schema.ts";
 
@@ -51,8 +51,8 @@ describe("readInputText", () => {
     expect(readInputText(types[name], text)).toEqual({ ok: false, why });
   });
 
-  it("never throws and never repeats what was given, whatever it is", () => {
-    fc.assert(
+  it("never throws and never repeats what was given, whatever it is", async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...Object.values(types)),
         fc.string({ unit: "binary", minLength: 9 }),

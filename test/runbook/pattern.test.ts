@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readInputText } from "../../src/runbook/input-value.ts";
 import { compilePattern } from "../../src/runbook/pattern.ts";
 
@@ -36,7 +36,7 @@ describe("a pattern", () => {
     for (const each of [text, text.slice(0, -2), `${text}\n`, `\r${text}`]) expectAsJavaScript(pattern, each);
   });
 
-  it("of any atoms and counts finds what JavaScript finds", () => {
+  it("of any atoms and counts finds what JavaScript finds", async () => {
     const atom = fc.constantFrom(
       ...String.raw`a - . é 😀 \d \w \W \s \S \. [^] [] [a\-] [^\s] [\S\d] [+--] (a|-1) (?:\s\d)`.split(" "),
     );
@@ -48,7 +48,7 @@ describe("a pattern", () => {
       unit: fc.constantFrom("a", "1", "-", ".", "é", "😀", " ", "\u00A0", "\r", "\n"),
       maxLength: 5,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(pieces, text, (parts, each) => expectAsJavaScript(parts.join(""), each)),
       { numRuns: 1000 },
     );

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 import { z } from "zod";
 import { compileRunbook } from "../../src/runbook/compile.ts";
@@ -19,9 +19,9 @@ const library = { ids: [...known.keys()], get: (id: string) => known.get(id), is
 const schema = z.fromJSONSchema(runbookJsonSchema());
 
 describe("a runbook, whatever is in it", () => {
-  it("is parsed and linted without throwing; one without a finding compiles, and every step of it is in the program by its path", () => {
+  it("is parsed and linted without throwing; one without a finding compiles, and every step of it is in the program by its path", async () => {
     let clean = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(randomRunbook, (random) => {
         const parsing = parseRunbook("random.yaml", stringify(random));
         if (!parsing.ok) return;

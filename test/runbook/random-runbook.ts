@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Mostly what is right, now and then what is wrong: about one runbook in four has no finding. */
 function mostly<T>(right: readonly T[], wrong: readonly T[]): fc.Arbitrary<T> {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Json } from "../../src/lib/json.ts";
 import type { Scope } from "../../src/runbook/expression/types.ts";
 import { createFieldCompiler } from "../../src/runbook/field-compiler.ts";
@@ -52,9 +52,9 @@ describe("a list of sentences", () => {
     expect(write(["Node:", "${seal.node}"], { node: "- a" })).toBe("Node: - a");
   });
 
-  it("chooses as the same conditions would in an expression", () => {
+  it("chooses as the same conditions would in an expression", async () => {
     const limits = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1, maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(limits, fc.integer({ min: 0, max: 9 }), (all, progress) => {
         const sentences = all.map((limit, index) =>
           index === 0

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 import { compileRunbook } from "../../src/runbook/compile.ts";
 import { includedIn } from "../../src/runbook/library.ts";
@@ -40,12 +40,12 @@ const edit = fc.record({
 });
 
 describe("parsing and linting", () => {
-  it("never throw for any text", () => {
-    fc.assert(fc.property(fc.string({ unit: "binary" }), (text) => validate(text) === "refused"));
+  it("never throw for any text", async () => {
+    await fc.assert(fc.property(fc.string({ unit: "binary" }), (text) => validate(text) === "refused"));
   });
 
-  it("never throw for runbooks that were edited blindly", () => {
-    fc.assert(
+  it("never throw for runbooks that were edited blindly", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...texts), fc.array(edit, { minLength: 1, maxLength: 4 }), (text, edits) => {
         const edited = edits.reduce((held, { at, remove, insert }) => {
           const from = at % (held.length + 1);
@@ -57,9 +57,9 @@ describe("parsing and linting", () => {
     );
   });
 
-  it("never throw for any YAML value where a runbook, its inputs or its steps should be", () => {
+  it("never throw for any YAML value where a runbook, its inputs or its steps should be", async () => {
     const head = { id: "a", title: "a", meaning: "a", impact: "a", verify: "a", escalate: "a", inputs: {}, steps: [] };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom("id", "inputs", "steps", "extra"), fc.jsonValue(), (key, value) => {
         expect(validate(stringify({ ...head, [key]: value }))).toBe("refused");
         expect(validate(stringify(value))).toBe("refused");

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { AuditSink } from "../../src/audit-log/audit-sink.ts";
 import { isAuditLine } from "../../src/server-log/plain-line.ts";
 import { isNotUnderstood } from "../../src/server-log/summary.ts";
@@ -92,13 +92,13 @@ describe("a log behind a prefix", () => {
     expectNoImitation(prefix);
   });
 
-  it("is read as without it, whatever it is", () => {
-    fc.assert(fc.property(anyPrefix, expectSameAsWithout), { numRuns: 60 });
+  it("is read as without it, whatever it is", async () => {
+    await fc.assert(fc.property(anyPrefix, expectSameAsWithout), { numRuns: 60 });
   });
 
-  it("takes no client's text for a time and a level, whatever the prefix is", () => {
+  it("takes no client's text for a time and a level, whatever the prefix is", async () => {
     expectNoImitation(() => "");
-    fc.assert(fc.property(anyPrefix, expectNoImitation), { numRuns: 40 });
+    await fc.assert(fc.property(anyPrefix, expectNoImitation), { numRuns: 40 });
   });
 
   it.each([["no prefix", () => ""], ...Object.entries(COMMON_PREFIXES)])(

@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { countSince, LogSummary, mergeSummaries } from "../../src/server-log/summary.ts";
 import { logged, PANIC, summarize, T0 } from "./samples.ts";
 
@@ -24,7 +24,7 @@ it("stays small under a flood of distinct errors, and keeps the panic", () => {
   expect(summary.groups.filter(({ kind }) => kind === "crash")).toHaveLength(1);
 });
 
-it("merges what replicas have seen in any order, and any number of times", () => {
+it("merges what replicas have seen in any order, and any number of times", async () => {
   const Log = fc
     .array(fc.tuple(fc.nat(3000), fc.constantFrom("a", "b 1", "b 2")), { minLength: 1, maxLength: 20 })
     .map((lines) =>
@@ -34,7 +34,7 @@ it("merges what replicas have seen in any order, and any number of times", () =>
       ),
     );
 
-  fc.assert(
+  await fc.assert(
     fc.property(Log, Log, (left, right) => {
       const merged = mergeSummaries(left, right);
       expect(mergeSummaries(right, left)).toEqual(merged);

@@ -145,7 +145,7 @@ export const TOOLS = {
     paths: [".cache/keycloak/bin/kc.sh"],
     names: [],
     versionArgs: ["--version"],
-    get: "test/support/fetch-keycloak 26.4.0 (it needs Maven and Java 17)",
+    get: "test/support/fetch-keycloak 26.4.0 (it needs Maven and Java 25)",
   },
   openssl: { paths: [], names: ["openssl"], versionArgs: ["version"], get: "apt-get install openssl" },
   // Debian keeps it off PATH, in a directory a version; initdb is beside it.

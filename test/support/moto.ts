@@ -52,9 +52,12 @@ export async function startMoto(): Promise<RunningMoto> {
 
 function calls(endpoint: string, client: S3Client): Pick<RunningMoto, "createBucket" | "put" | "createUser"> {
   return {
-    createBucket: async (Bucket) => void (await client.send(new CreateBucketCommand({ Bucket }))),
-    put: async (Bucket, Key, bytes) =>
-      void (await client.send(new PutObjectCommand({ Bucket, Key, Body: Buffer.alloc(bytes, "x") }))),
+    createBucket: async (Bucket) => {
+      await client.send(new CreateBucketCommand({ Bucket }));
+    },
+    put: async (Bucket, Key, bytes) => {
+      await client.send(new PutObjectCommand({ Bucket, Key, Body: Buffer.alloc(bytes, "x") }));
+    },
     createUser: async () => {
       await callIam(endpoint, "CreateUser");
       const response = await callIam(endpoint, "CreateAccessKey");

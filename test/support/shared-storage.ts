@@ -40,7 +40,9 @@ export async function startPostgresqlStorage() {
       ha_enabled = "true"
     }`,
     execute: async (sql: string) => await server.execute(database, sql),
-    delayWrites: async (ms: number) => void (await server.execute(database, `UPDATE delay SET seconds = ${ms / 1000}`)),
+    delayWrites: async (ms: number) => {
+      await server.execute(database, `UPDATE delay SET seconds = ${ms / 1000}`);
+    },
   };
 }
 

@@ -1,7 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FailureError } from "../../src/lib/failure.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { Secret } from "../../src/lib/secret.ts";
@@ -79,9 +79,9 @@ describe("every endpoint", () => {
     expect(elsewhere.seen).toEqual([]);
   });
 
-  it("reads any JSON as a response or refuses it, and never throws anything but that", () => {
+  it("reads any JSON as a response or refuses it, and never throws anything but that", async () => {
     const schemas = endpoints.flatMap(({ response }) => response ?? []);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.jsonValue(), fc.record({ data: fc.jsonValue() })), (body) => {
         for (const schema of schemas) expect(typeof schema.safeParse(body).success).toBe("boolean");
       }),

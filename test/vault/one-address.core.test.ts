@@ -49,7 +49,9 @@ async function atStandby(simulation: Partial<SimulationOptions> = {}, config: Pa
     cutOff,
     context: { cluster, clock, services: {}, signal: new AbortController().signal },
     find: async () => await cluster.oneAddress?.refresh().then(() => cluster.nodes.map(({ name }) => name)),
-    [Symbol.asyncDispose]: async () => void (await Promise.all([cluster.close(), simulated.close()])),
+    [Symbol.asyncDispose]: async () => {
+      await Promise.all([cluster.close(), simulated.close()]);
+    },
   };
 }
 

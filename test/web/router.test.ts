@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { buildStatusView } from "../../src/diagnosis/views/status-view.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import type { Runbook } from "../../src/runbook/schema.ts";
@@ -527,7 +527,7 @@ describe("every page", () => {
       )
       .map((parts) => parts.join(""));
     await fc.assert(
-      fc.asyncProperty(attack, async (text) => {
+      fc.property(attack, async (text) => {
         const { get } = await start({
           runs: shownRuns(loaded(hostile(text))),
           runbook: { ...lostPeer, meaning: text, title: text },

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { startCommands } from "../../src/web/prepare-start.ts";
 import { clockTag, formatRelativeTime, inline, prose, templateText, timeTag } from "../../src/web/pages/text.ts";
 import { lostPeer, NIGHT } from "./runs.ts";
@@ -30,12 +30,12 @@ describe("prose", () => {
     expect(inline(`\`${token}\``).text).toContain("&lt;redacted Vault token&gt;");
   });
 
-  it("makes no tag but its own, and loses no letter of any text", () => {
+  it("makes no tag but its own, and loses no letter of any text", async () => {
     const tags = /<\/?(?:p|ul|ol|li|code|b|br)(?: start="\d+"| \/)?>/gu;
     const hostile = fc.string({
       unit: fc.constantFrom("<", ">", "&", '"', "'", "`", "*", "-", " ", "\n", "1", ".", "x"),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(hostile, (text) => {
         const rest = prose(text).text.replaceAll(tags, "");
         expect(rest).not.toMatch(/[<>"']/u);
@@ -65,8 +65,8 @@ describe("the text of a template before a run", () => {
     expect(templateText(text, { node: "vault-2" })).toBe(shown);
   });
 
-  it("terminates for any text, and leaves a text without expressions as it is", () => {
-    fc.assert(
+  it("terminates for any text, and leaves a text without expressions as it is", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom("$", "{", "}", '"', "\\", "a") }), (text) => {
         const shown = templateText(text, {});
         if (!text.includes("${")) expect(shown).toBe(text);
@@ -87,9 +87,9 @@ describe("the commands that start a run", () => {
     expect(startCommands(lostPeer, {}, "/bao").slack).toMatch(/^\/bao runbook lost-peer /u);
   });
 
-  it("reach the program as they are, whatever a link put into them", () => {
+  it("reach the program as they are, whatever a link put into them", async () => {
     const values = fc.string({ minLength: 1 }).filter((text) => !text.includes("\0"));
-    fc.assert(
+    await fc.assert(
       fc.property(values, fc.constantFrom("$(touch /tmp/x)", "'; ls '", "`id`", "a b", "vault-2"), (cluster, node) => {
         const { terminal } = startCommands(lostPeer, { cluster, node });
         const script = `sealwatch() { printf '%s\\0' "$@"; }\n${terminal}`;

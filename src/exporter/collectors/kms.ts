@@ -38,7 +38,9 @@ export const kms: Collector = {
     const budget = callBudget(context, DEADLINE_SHARE);
     const [native, status] = await Promise.all([
       awaitOrNoteFailure(context, context.native()),
-      awaitOrNoteFailure(context, backendStatus(node, await context.cluster.product(budget), budget)),
+      context.cluster
+        .product(budget)
+        .then((product) => awaitOrNoteFailure(context, backendStatus(node, product, budget))),
     ]);
     const outageMs = unreachableMs(native ?? [], { health, leader });
     const byGauge = outageMs === undefined ? undefined : outageMs === 0;

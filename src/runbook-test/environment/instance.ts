@@ -176,7 +176,9 @@ function createLifetime(): Lifetime {
     isWorking: () => living && busy > 0 && hanging === 0,
     hangs: () => {
       hanging++;
-      return () => void hanging--;
+      return () => {
+        hanging--;
+      };
     },
     work: async (task) => {
       busy++;

@@ -63,8 +63,9 @@ export function createOutgoing(options: OutgoingOptions): OutgoingClient {
     findKeys: async (location, since) => await findKeys(pagesOf(background, instrumented, location), location, since),
     deleteAsUser:
       admin &&
-      (async (channel, ts) =>
-        void (await instrumented("chat.delete", async () => await admin.chat.delete({ channel, ts })))),
+      (async (channel, ts) => {
+        await instrumented("chat.delete", async () => await admin.chat.delete({ channel, ts }));
+      }),
   };
 }
 

@@ -90,7 +90,9 @@ export function createPublisher(options: PublisherOptions): Publisher {
     start: () => {
       const unsubscribers = [runs.subscribe(role.notify), outbox.watch(role.notify)];
       stopping.signal.addEventListener("abort", () => unsubscribers.forEach((end) => end()), { once: true });
-      const onOther = (): void => void (idle.some() && releaseWhenDone(options, idle));
+      const onOther = (): void => {
+        if (idle.some()) releaseWhenDone(options, idle);
+      };
       served = serveTerms({ ...options, serve: role.serve, onOther, signal: stopping.signal });
     },
     note: (subject) => {

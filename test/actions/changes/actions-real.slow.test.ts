@@ -39,7 +39,9 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
 
   /** Makes the server acknowledge a change without applying it, and expects the probe to report "not-done". */
   const catchesTheLie = async (action: RealAction, method: string, path: RegExp): Promise<void> => {
-    await fixture.whileLying({ method, path, answer: "204" }, async () => void (await action.perform()));
+    await fixture.whileLying({ method, path, answer: "204" }, async () => {
+      await action.perform();
+    });
     expect(await action.probe()).toMatchObject({ verdict: "not-done" });
   };
 

@@ -25,10 +25,9 @@ describeWith(["openbao", "openssl"], "vault.audit-disable on a real OpenBao whos
 
     const disable = await fixture.act("vault.audit-disable", { device: "one" });
     expect(broken(await disable.preconditions())).toEqual([]);
-    await fixture.whileLying(
-      { method: "DELETE", path: /sys\/audit/u, answer: "204" },
-      async () => void (await disable.perform()),
-    );
+    await fixture.whileLying({ method: "DELETE", path: /sys\/audit/u, answer: "204" }, async () => {
+      await disable.perform();
+    });
     expect(await disable.probe()).toMatchObject({ verdict: "not-done" });
     expect(await disable.perform()).toEqual({ disabled: "one" });
     expect(await disable.probe()).toEqual({ verdict: "done", evidence: "audit devices on vault-0: two/" });

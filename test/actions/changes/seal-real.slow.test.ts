@@ -37,7 +37,9 @@ describeWith(["openbao", "openssl"], "sealing on a real OpenBao cluster", () => 
     expect(broken(facts)).toEqual([]);
     expect(textOf(facts, "left")).toContain("2 healthy, 2 needed: the others keep serving every secret");
     expect(textOf(facts, "unseal")).toContain("2 of 3 key holders");
-    await fixture.whileLying(SEAL, async () => void (await seal.perform()));
+    await fixture.whileLying(SEAL, async () => {
+      await seal.perform();
+    });
     expect(await seal.probe()).toMatchObject({ verdict: "not-done" });
     await seal.perform();
     expect(await seal.probe()).toEqual({ verdict: "done", evidence: `${standby.name} says that it is sealed` });

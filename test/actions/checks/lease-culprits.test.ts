@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { leaseCulprits } from "../../../src/actions/checks/lease-culprits.ts";
 import { walkLeases } from "../../../src/exporter/lease-walk/walk.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
@@ -178,22 +178,19 @@ describe("the lease search", () => {
         fc.constantFrom("a/", "a/b/", "c/d/e/"),
       )
       .map(([namespace, auth, mount, rest]) => `${namespace}${auth}m${mount}/${rest}`);
-    const agrees = fc.asyncProperty(
-      fc.dictionary(prefix, fc.nat(20), { maxKeys: 150, size: "max" }),
-      async (leases) => {
-        const { check, walk } = createFixture(leases);
-        expect(await check()).toMatchObject({
-          counted: sum(leases),
-          leases: Math.max(0, ...Object.values(leases)),
-          complete: true,
-        });
-        const { mounts, shortfall } = await walk();
-        expect([[...mounts.values()].reduce((all, mount) => all + mount.leases, 0), shortfall]).toEqual([
-          sum(leases),
-          undefined,
-        ]);
-      },
-    );
+    const agrees = fc.property(fc.dictionary(prefix, fc.nat(20), { maxKeys: 150, size: "max" }), async (leases) => {
+      const { check, walk } = createFixture(leases);
+      expect(await check()).toMatchObject({
+        counted: sum(leases),
+        leases: Math.max(0, ...Object.values(leases)),
+        complete: true,
+      });
+      const { mounts, shortfall } = await walk();
+      expect([[...mounts.values()].reduce((all, mount) => all + mount.leases, 0), shortfall]).toEqual([
+        sum(leases),
+        undefined,
+      ]);
+    });
     await fc.assert(agrees, { seed: 7, numRuns: 25 });
   });
 });

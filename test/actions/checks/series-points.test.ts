@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { withinBudget, writePoints } from "../../../src/actions/checks/prometheus-query-range.ts";
 
 describe("writing the points of a series", () => {
@@ -35,12 +35,12 @@ describe("writing the points of a series", () => {
     expect(writePoints([Number.NaN, 1, Infinity, 2, -Infinity])).toEqual({ points: [1, 2], gaps: [0, 2, 4] });
   });
 
-  it("keeps every number within a two-hundredth of the span, and JSON can hold it", () => {
+  it("keeps every number within a two-hundredth of the span, and JSON can hold it", async () => {
     const values = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true, min: -1e15, max: 1e15 }), {
       minLength: 1,
       maxLength: 40,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(values, (any) => {
         const { points } = writePoints(any);
         const span = Math.max(...any) - Math.min(...any);

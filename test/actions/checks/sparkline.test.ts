@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { sparkline } from "../../../src/actions/checks/prometheus-query-range.ts";
 
 describe("sparkline", () => {
@@ -23,8 +23,8 @@ describe("sparkline", () => {
     expect(sparkline(values, 40)).toBe(`${"▁".repeat(12)}█${"▁".repeat(27)}`);
   });
 
-  it("is never longer than its width, and has one character for each value where they fit", () => {
-    fc.assert(
+  it("is never longer than its width, and has one character for each value where they fit", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.double(), { maxLength: 200 }), fc.integer({ min: 1, max: 60 }), (values, width) => {
         expect(Array.from(sparkline(values, width))).toHaveLength(Math.min(width, values.length));
       }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseLabels, readMetricSamples } from "../../../src/actions/shared/metrics.ts";
 
 const PAGE = `# HELP vault_core_active vault_core_active
@@ -37,7 +37,7 @@ describe("readMetricSamples", () => {
   it("reads the same however the page is cut, through a character too", async () => {
     const page = 'm{name="größe"} 4\nother 1\nm{name="x"} 5\n';
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 1, max: 40 }), async (size) => {
+      fc.property(fc.integer({ min: 1, max: 40 }), async (size) => {
         expect(await readMetricSamples(pieces(page, size), { name: "m", labels: { name: "größe" } }, "n")).toEqual([4]);
       }),
     );

@@ -38,7 +38,15 @@ function createFixture() {
       everyMs: DAY,
       keep: { last: 1 },
     };
-    const parts = { lock, logger, queue: createKeyedMutex(), chance: () => 0, afterIteration: () => void turns++ };
+    const parts = {
+      lock,
+      logger,
+      queue: createKeyedMutex(),
+      chance: () => 0,
+      afterIteration: () => {
+        turns++;
+      },
+    };
     const agent = new SnapshotAgent({ ...job, ...time, ...parts, ...more });
     agents.push(agent);
     return agent;
@@ -52,7 +60,9 @@ function createFixture() {
     await waitFor("a request", async () => node.asked > 0 || undefined, { everyMs: 1 });
     await time.advance(0);
   };
-  const stop = async () => void (await Promise.all(agents.map(async (agent) => await agent.stop())));
+  const stop = async () => {
+    await Promise.all(agents.map(async (agent) => await agent.stop()));
+  };
   return {
     ...bucket,
     time,
@@ -163,7 +173,10 @@ describe("the snapshot agent", () => {
   it("gives up on a disk that hangs, frees the lock, and sends no second call after the first", async () => {
     await using on = createFixture();
     let calls = 0;
-    on.faults.before = async () => await new Promise(() => void calls++);
+    on.faults.before = async () =>
+      await new Promise(() => {
+        calls++;
+      });
     const agent = on.start();
     await on.time.advance(0);
     await on.time.advance(6 * MINUTE);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readMetadata } from "../../../src/backup/snapshot-metadata.ts";
 import { runIteration } from "../../../src/backup/take/iteration.ts";
 import type { Keep } from "../../../src/config/sections/backup/take.ts";
@@ -33,8 +33,12 @@ function createFixture(keep?: Keep) {
         ...options,
         waitFor: () => {},
         onTaken: () => {},
-        onRemoved: () => void counts.removed++,
-        onRetentionFailed: () => void counts.retentionFailures++,
+        onRemoved: () => {
+          counts.removed++;
+        },
+        onRetentionFailed: () => {
+          counts.retentionFailures++;
+        },
       },
     );
   };
@@ -180,7 +184,7 @@ describe("an iteration of the snapshot agent", () => {
       fc.record({ last: count, days: count }),
     );
     await fc.assert(
-      fc.asyncProperty(keeps, fc.array(step, { minLength: 4, maxLength: 16 }), async (keep: Keep, steps) => {
+      fc.property(keeps, fc.array(step, { minLength: 4, maxLength: 16 }), async (keep: Keep, steps) => {
         const { turnAt: runIterationAt, objects, faults, node, snapshots } = createFixture(keep);
         const foreign = Buffer.from(JSON.stringify({ cluster: "prod", clusterId: ID }).padEnd(2000));
         for (const key of others) objects.set(key, foreign);
@@ -190,7 +194,9 @@ describe("an iteration of the snapshot agent", () => {
           const otherId = id === ID ? REBUILT : ID;
           const [own, ofOther, crash] = [of(id), of(otherId), new AbortController()];
           let calls = 0;
-          faults.before = () => void (calls++ === crashAt && crash.abort());
+          faults.before = () => {
+            if (calls++ === crashAt) crash.abort();
+          };
           Object.assign(node, {
             id,
             body: isCutOff ? () => inPieces(wholeSnapshot().subarray(0, 3000), 1024) : undefined,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { applyKeepRules } from "../../../src/backup/take/keep-rules.ts";
 import type { Keep } from "../../../src/config/sections/backup/take.ts";
 import { DAY, HOUR } from "./job.ts";
@@ -63,7 +63,7 @@ describe("the rules of `keep`", () => {
     const history = fc.uniqueArray(fc.integer({ min: 0, max: 800 }).map((quarters) => quarters / 4));
     const count = fc.integer({ min: 1, max: 12 });
     await fc.assert(
-      fc.asyncProperty(history, count, count, async (days, last, most) => {
+      fc.property(history, count, count, async (days, last, most) => {
         const gone = await expired(days, 150, { last, days: most });
         const [byLast, byDays] = [await expired(days, 150, { last }), await expired(days, 150, { days: most })];
         const older = days.filter((day) => day < 150).toSorted((left, right) => left - right);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SnapshotJob, RetentionRules } from "../../../src/backup/take/job.ts";
 import { previewRetention } from "../../../src/backup/take/preview.ts";
 import { runIteration } from "../../../src/backup/take/iteration.ts";
@@ -163,7 +163,9 @@ describe("retention (P16)", () => {
   it("downloads each snapshot once, also across restarts", async () => {
     const { turn, faults } = createFixture(HOURLY);
     const reads: string[] = [];
-    faults.before = (operation, key) => void (operation === "read" && key.endsWith(".snap") && reads.push(key));
+    faults.before = (operation, key) => {
+      if (operation === "read" && key.endsWith(".snap")) reads.push(key);
+    };
     for (let at = 0; at < 5 * HOUR; at += HOUR / 2) await turn({ ...HOURLY, hasPointer: false }, at);
     expect(reads).toHaveLength(5);
   });
@@ -203,7 +205,7 @@ describe("retention (P16)", () => {
     });
     let removals = 0;
     await fc.assert(
-      fc.asyncProperty(keeps, keeps, fc.array(step, { minLength: 15, maxLength: 30 }), async (first, second, steps) => {
+      fc.property(keeps, keeps, fc.array(step, { minLength: 15, maxLength: 30 }), async (first, second, steps) => {
         const both = [
           { ...HOURLY, keep: first },
           { ...DAILY, keep: second },
@@ -224,7 +226,9 @@ describe("retention (P16)", () => {
           const [all, intact, crash] = [snapshots(), both.map(intactFor), new AbortController()];
           const foreign = all.filter((key) => ownerOf(key) === other.destination);
           let calls = 0;
-          faults.before = () => void (calls++ === crashAt && crash.abort());
+          faults.before = () => {
+            if (calls++ === crashAt) crash.abort();
+          };
           faults.stored = damage && ((content) => spoiled(damage(content)));
 
           await turn(own, (now += laterMs), crash.signal);

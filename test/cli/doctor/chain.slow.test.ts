@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse, stringify } from "yaml";
 import { parseRouting, routesOf } from "../../../src/alerting/routing.ts";
 import { shippedRuleFiles } from "../../../src/alerting/rule-files.ts";
@@ -172,7 +172,7 @@ describeWith(["prometheus", "alertmanager"], "doctor beside a real Prometheus an
     };
     const leaf = fc.record({ ...keys, ...older }, { requiredKeys: [] });
     const tree = fc.record({ ...keys, routes: fc.array(leaf, { maxLength: 3 }) }, { requiredKeys: [] });
-    const trees = fc.sample(fc.array(tree, { minLength: 1, maxLength: 3 }), { seed: 1, numRuns: 40 });
+    const trees = await fc.sample(fc.array(tree, { minLength: 1, maxLength: 3 }), { seed: 1, numRuns: 40 });
     const route = { receiver: "r0", routes: trees.map((routes, at) => ({ matchers: [`tree="${at}"`], routes })) };
     const receivers = ["r0", "r1", "r2", "r3"].map((each) => ({ name: each }));
     await using alertmanager = await startAlertmanagerWith(await folder(), { route, receivers });

@@ -3,7 +3,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse, stringify } from "yaml";
 import { alertmanagerFile } from "../../../src/cli/init/monitoring.ts";
 import { requireBinary } from "../../support/binaries.ts";
@@ -55,7 +55,7 @@ describeWith(["amtool"], "sealwatch's routes in an existing route tree", () => {
     };
     const example: object[] = parse(await readFile("alerts/alertmanager.example.yaml", "utf8")).route.routes;
     await fc.assert(
-      fc.asyncProperty(routes(2), async (tree) => {
+      fc.property(routes(2), async (tree) => {
         const original = await save("original.yml", configuration(tree));
         const { text, warning } = await alertmanagerFile({ target: "127.0.0.1:9410" }, original);
         const merged = await save("merged.yml", text);

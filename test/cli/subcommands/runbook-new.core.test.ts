@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "yaml";
 import { actions } from "../../../src/actions/registry.ts";
 import { main } from "../../../src/cli/main.ts";
@@ -116,7 +116,7 @@ describe("sealwatch runbook new", () => {
     });
   });
 
-  it("keeps any answer as text", () => {
+  it("keeps any answer as text", async () => {
     const pieces = [
       '"',
       "'",
@@ -138,7 +138,7 @@ describe("sealwatch runbook new", () => {
       "ü",
     ];
     const texts = fc.array(fc.constantFrom(...pieces), { minLength: 1 }).map((all) => all.join("").trim());
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         const { runbook } = draftOf({ id: "true", title: text, alert: text, task: { kind: "manual", work: text } });
         const { steps, ...header } = parse(runbook) as { steps: { manual?: string[] }[] };

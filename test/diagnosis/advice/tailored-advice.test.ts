@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { evaluateCluster } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import type { Problem } from "../../../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
@@ -63,10 +63,10 @@ it.each(SETUPS)("no problem has advice for another setup than $seal, $platform, 
   expect(found).toEqual([]);
 });
 
-it("no state of the nodes brings advice for another setup", () => {
+it("no state of the nodes brings advice for another setup", async () => {
   const states = (["standby", "sealed", "removed", "uninitialized"] as const).map((state) => ({ state }));
   const node = fc.constantFrom<NodeSketch>({}, {}, "closed", "silent", "unreached", ...states);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...SETUPS), fc.tuple(node, node, node), (setup, nodes) => {
       expect(foreignAdvice(setup, nodes, PROBLEMS)).toEqual([]);
     }),

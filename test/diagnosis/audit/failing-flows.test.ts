@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createDice } from "../../support/dice.ts";
 import { createTraffic, denied, failed, invalidToken, login, missing, read, userLogin } from "./audit-traffic.ts";
 
@@ -140,10 +140,10 @@ describe("ordinary failures", () => {
     }
   });
 
-  it("raise nothing at any steady share", () => {
+  it("raise nothing at any steady share", async () => {
     const pace = fc.constantFrom(200, 1000, 10_000, 30_000);
-    const dice = fc.noBias(fc.infiniteStream(fc.integer({ min: 0, max: 99 })));
-    fc.assert(
+    const dice = fc.noBias(fc.iterator(fc.integer({ min: 0, max: 99 }), { minLength: Infinity }));
+    await fc.assert(
       fc.property(fc.noBias(fc.integer({ min: 1, max: 90 })), pace, dice, (percent, everyMs, throws) => {
         const traffic = createTraffic();
         const next = () => [throws.next().value < percent ? missing(shop) : shop];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { objectToInstruction } from "../../../src/diagnosis/guards/instructions.ts";
 import { evaluateCluster } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { fill } from "../../../src/diagnosis/evaluation/problem.ts";
@@ -178,9 +178,9 @@ function contradictions({ problems, nodes }) {
 const isUnavailable = ({ contact, status }) => contact === "closed" || status?.state === "sealed";
 
 describe("in any cluster state", () => {
-  it("no advice orders what another problem forbids, or what costs the quorum", () => {
+  it("no advice orders what another problem forbids, or what costs the quorum", async () => {
     const kinds = new Set();
-    fc.assert(
+    await fc.assert(
       fc.property(CLUSTER_STATE, (sketch) => {
         const evaluation = evaluateSketch(sketch);
         for (const { helps, isWithheld } of evaluation.problems)

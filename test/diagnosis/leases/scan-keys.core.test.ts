@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { scanKeys, type LeaseList } from "../../../src/diagnosis/leases/list-leases.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 
@@ -111,7 +111,7 @@ describe("scanKeys beside JSON.parse", () => {
 
   it("finds the same in every response, wherever it is cut into chunks", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.oneof(response, fc.json()), size, async (text, chunk) => {
+      fc.property(fc.oneof(response, fc.json()), size, async (text, chunk) => {
         expect(await outcome(text, chunk)).toEqual(expected(text));
       }),
       { numRuns: 500 },
@@ -120,7 +120,7 @@ describe("scanKeys beside JSON.parse", () => {
 
   it("refuses every response that was cut off", async () => {
     await fc.assert(
-      fc.asyncProperty(response, size, fc.double({ min: 0, max: 1, noNaN: true }), async (text, chunk, part) => {
+      fc.property(response, size, fc.double({ min: 0, max: 1, noNaN: true }), async (text, chunk, part) => {
         const bytes = Buffer.from(text);
         const cut = bytes.subarray(0, Math.floor(part * (bytes.length - 1)));
         expect(await outcome(cut, chunk)).toBe("refused");
@@ -134,18 +134,13 @@ describe("scanKeys beside JSON.parse", () => {
       with: fc.constantFrom(...'[]{}",:\\/ax0 é'.split(""), "null", '"keys":['),
     });
     await fc.assert(
-      fc.asyncProperty(
-        response,
-        fc.array(damage, { minLength: 1, maxLength: 3 }),
-        size,
-        async (text, damages, chunk) => {
-          const damaged = damages.reduce((held, { at, with: put }) => {
-            const position = at % (held.length + 1);
-            return held.slice(0, position) + put + held.slice(position + 1);
-          }, text);
-          expect(await outcome(damaged, chunk)).toEqual(expected(damaged));
-        },
-      ),
+      fc.property(response, fc.array(damage, { minLength: 1, maxLength: 3 }), size, async (text, damages, chunk) => {
+        const damaged = damages.reduce((held, { at, with: put }) => {
+          const position = at % (held.length + 1);
+          return held.slice(0, position) + put + held.slice(position + 1);
+        }, text);
+        expect(await outcome(damaged, chunk)).toEqual(expected(damaged));
+      }),
       { numRuns: 1000 },
     );
   });

@@ -75,7 +75,9 @@ async function startEnvironment(
     context: { cluster, services, signal, clock },
     topology: evaluation.topology,
     found: [...evaluation.problems, ...evaluation.consequences].map(({ name }) => name),
-    [Symbol.asyncDispose]: async () => void (await Promise.all([cluster.close(), simulated.close()])),
+    [Symbol.asyncDispose]: async () => {
+      await Promise.all([cluster.close(), simulated.close()]);
+    },
   };
 }
 

@@ -114,7 +114,9 @@ sealwatch_backup_listing_failures_total{vault_cluster="prod",destination="nfs"} 
     const watch = (name: string) => ({
       ...fakeWatch({}, name),
       start: () => void events.push(`start ${name}`),
-      stop: async () => void (await Promise.resolve(events.push(`stop ${name}`))),
+      stop: async () => {
+        await Promise.resolve(events.push(`stop ${name}`));
+      },
     });
     const collector = createBackupCollector([watch("nfs"), watch("s3")]);
 

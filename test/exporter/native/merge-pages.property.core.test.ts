@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { merge } from "./merge.ts";
 import { seriesOf } from "./strict-page.ts";
 
@@ -107,7 +107,7 @@ function expected(nodes: readonly (readonly Family[])[]): ReadonlyMap<string, st
 describe("mergePages, for any pages", () => {
   it("gives a page that a strict reader takes, with exactly the series of all nodes, wherever the pieces end", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(page, { minLength: 1, maxLength: 5 }),
         fc.integer({ min: 1, max: 200 }),
         async (nodes, pieces) => {
@@ -125,7 +125,7 @@ describe("mergePages, for any pages", () => {
 
   it("accounts for every sample: on the page, or left out with a reason", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(page, { minLength: 1, maxLength: 3 }), async (nodes) => {
+      fc.property(fc.array(page, { minLength: 1, maxLength: 3 }), async (nodes) => {
         const { samples, dropped } = await merge(nodes.map((families) => ({ page: written(families) })));
 
         const counted = samples.map((count, index) => count + sum(Object.values(dropped[index] ?? {})));
@@ -157,7 +157,7 @@ describe("mergePages, for any pages", () => {
       maxLength: 40,
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(garbage, { minLength: 1, maxLength: 3 }), async (nodes) => {
+      fc.property(fc.array(garbage, { minLength: 1, maxLength: 3 }), async (nodes) => {
         const merged = await merge(
           nodes.map((fragments) => ({ page: fragments.join("") })),
           { pieces: 7 },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseLine, parseLines, type LineReceiver } from "../../../src/vault/telemetry/parse-lines.ts";
 import { belongsTo } from "../../../src/vault/telemetry/text-format.ts";
 import { merge } from "./merge.ts";
@@ -64,10 +64,10 @@ function foundBy(parse: (receiver: LineReceiver) => void, families: string[] = [
 }
 
 describe("the quick way to read a usual line or family", () => {
-  it("finds exactly what the parser for any line finds", () => {
+  it("finds exactly what the parser for any line finds", async () => {
     const families: string[] = [];
 
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(sample, sample, header), { minLength: 1 }), (pieces) => {
         const text = pieces.join("\n");
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { wholeLines } from "../../../src/vault/telemetry/page-reader.ts";
 import { inPieces } from "./merge.ts";
 
@@ -15,7 +15,7 @@ const rest = "b\n".repeat(5000);
 describe("wholeLines", () => {
   it("gives all lines that have an end, in blocks of whole lines, wherever the pieces end", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.string({ unit: fc.constantFrom("a", "b", "\n") }),
         fc.integer({ min: 1, max: 9 }),
         async (text, size) => {

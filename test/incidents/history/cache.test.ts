@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DAY, DOWN, HEALTHY, MINUTE, POLL, SEALED, watchCluster } from "./watched-cluster.ts";
 
 it("derives nothing again while a cluster stays as it is", async () => {
@@ -41,5 +41,5 @@ it("gives what a new reader gives, whatever has happened and however much time h
     [[{ poll: SEALED, times: 4 }, { poll: HEALTHY, times: 24 }, { passMs: -2 * MINUTE }]],
   ];
   const histories = fc.array(EVENTS, { minLength: 10, maxLength: 14 });
-  await fc.assert(fc.asyncProperty(histories, holds), { seed: 1, numRuns: 12, examples });
+  await fc.assert(fc.property(histories, holds), { seed: 1, numRuns: 12, examples });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { renderSvg } from "../../../src/lib/chart/render-svg.ts";
 import { fitChart } from "../../../src/lib/chart/fit-chart.ts";
 import { valueTicks } from "../../../src/lib/chart/ticks.ts";
@@ -163,7 +163,7 @@ describe("rendering a chart as SVG", () => {
     expect(strokesOf({ ...chartOf({ series: [{ name: "a", points }] }), stepMs: 120_000 }, "#0072b2")).toBe(2);
   });
 
-  it("encloses all values in a few round levels", () => {
+  it("encloses all values in a few round levels", async () => {
     const value = fc.oneof(fc.integer({ min: -9, max: 9 }), fc.double({ min: -1e15, max: 1e15, noNaN: true }));
     const encloses = (values) => {
       const levels = valueTicks(values, 1e-6, 4);
@@ -173,7 +173,7 @@ describe("rendering a chart as SVG", () => {
       expect(levels[0] - slack).toBeLessThanOrEqual(Math.min(...values));
       expect(levels.at(-1) + slack).toBeGreaterThanOrEqual(Math.max(...values));
     };
-    fc.assert(fc.property(fc.array(value, { minLength: 1, maxLength: 4 }), encloses), { seed: 1, numRuns: 500 });
+    await fc.assert(fc.property(fc.array(value, { minLength: 1, maxLength: 4 }), encloses), { seed: 1, numRuns: 500 });
   });
 
   it("has no level between whole numbers", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 import { z } from "zod";
 import { parseYaml } from "../../../src/lib/document/parse-yaml.ts";
@@ -70,8 +70,8 @@ describe("readDocument", () => {
     expect(said).not.toContain("CAESIJ");
   });
 
-  it("locates every finding inside the file, whatever the file", () => {
-    fc.assert(
+  it("locates every finding inside the file, whatever the file", async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.jsonValue().map((value) => stringify(value)),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { covers, ROLES, strongest } from "../../../src/people/access/person.ts";
 
 describe("covers", () => {
@@ -21,9 +21,9 @@ describe("strongest", () => {
     expect(strongest([undefined, undefined])).toBeUndefined();
   });
 
-  it("is one of the roles, and covers all the others, whatever their order", () => {
+  it("is one of the roles, and covers all the others, whatever their order", async () => {
     const role = fc.constantFrom(...ROLES, undefined);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(role, { minLength: 1 }), (roles) => {
         const best = strongest(roles);
         expect(roles).toContain(best);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Actor } from "../../../src/people/access/person.ts";
 import { openPeopleFixture, type PeopleFixture } from "./directory-of-people.ts";
 
@@ -162,7 +162,7 @@ describe("a role needs a source that is at most a minute old", () => {
   it(`whatever happens in Slack and to the clocks (${RUNS} histories)`, async () => {
     let held = 0;
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(step, { minLength: 5, maxLength: 40 }), async (steps) => {
         held += await carryOut(steps);
       }),
       { numRuns: RUNS },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FailureError } from "../../../src/lib/failure.ts";
 import type { Json } from "../../../src/lib/json.ts";
 import { compileExpression, type Expression } from "../../../src/runbook/expression/compile-expression.ts";
@@ -166,21 +166,21 @@ function carryOut(text: string, held: { readonly [name: string]: Json }): "refus
 }
 
 describe("expressions of any kind", () => {
-  it("end in a value, a refusal or a failure, whatever the text", () => {
-    fc.assert(fc.property(fc.string({ unit: "binary", maxLength: 300 }), (text) => void carryOut(text, values)));
+  it("end in a value, a refusal or a failure, whatever the text", async () => {
+    await fc.assert(fc.property(fc.string({ unit: "binary", maxLength: 300 }), (text) => void carryOut(text, values)));
   });
 
-  it("end in a value, a refusal or a failure, whatever the tree, over long lists", () => {
+  it("end in a value, a refusal or a failure, whatever the tree, over long lists", async () => {
     const long = { ...values.result, names: Array.from({ length: 400 }, (_, index) => `n${index}`) };
     const outcomes = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(tree, (text) => void outcomes.add(carryOut(text, { ...values, result: long }))),
       { numRuns: 2000 },
     );
     expect([...outcomes].sort()).toEqual(["failed", "refused", "value"]);
   });
 
-  it("end in a value or a failure, whatever the values", () => {
+  it("end in a value or a failure, whatever the values", async () => {
     const texts = [
       "result.peers.map(p, p.id).join(',')",
       "result.extra",
@@ -188,7 +188,7 @@ describe("expressions of any kind", () => {
       "result.byMount",
       "result.?type.orValue('')",
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...texts), fc.jsonValue(), fc.jsonValue(), (text, result, steps) => {
         const held = { ...values, result: result as Json, steps: steps as Json };
         expect(carryOut(text, held)).not.toBe("refused");

@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { declarations } from "../../../src/app/core.ts";
 import { Runbook } from "../../../src/runbook/schema.ts";
 import { compileProgram } from "../../../src/runs/runner/compile-program.ts";
@@ -34,7 +34,7 @@ describeWith(["prometheus"], "Prometheus", () => {
     await using directory = await temporaryDirectory();
     await using prometheus = await startPrometheus({ directory: directory.path, scrape: [], rules: [] });
     const texts = fc.string({ unit: fc.constantFrom(..."\"'`\\\n\r\t#{}(), anü".split("")), minLength: 1 });
-    for (const typed of fc.sample(texts, { seed: 1, numRuns: 100 }))
+    for (const typed of await fc.sample(texts, { seed: 1, numRuns: 100 }))
       for (const quote of ['"', "'"]) {
         const query = `# it's \${inputs.typed}\nlabel_replace(vector(1), "a", ${quote}\\${quote}\${inputs.typed}${quote}, "", "")`;
         expect(await prometheus.query(render(query, typed))).toEqual([{ metric: { a: quote + typed }, value: 1 }]);

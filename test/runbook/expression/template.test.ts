@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { splitTemplate } from "../../../src/runbook/expression/split-template.ts";
 import {
@@ -95,12 +95,12 @@ describe("compileTemplate", () => {
     });
   });
 
-  it("never throws, for any text and any values", () => {
+  it("never throws, for any text and any values", async () => {
     const piece = fc.oneof(
       fc.string({ unit: "binary", maxLength: 20 }),
       fc.constantFrom("${", "}", "$${", "${inputs.node}", "'", '"', "{", "\\"),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 8 }), fc.string({ unit: "binary" }), (pieces, node) => {
         const text = pieces.join("");
         const compiled = compileTemplate(text, scope);
@@ -113,8 +113,8 @@ describe("compileTemplate", () => {
 });
 
 describe("splitTemplate", () => {
-  it("loses no character", () => {
-    fc.assert(
+  it("loses no character", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom("$", "{", "}", "'", "a", "\\") }), (text) => {
         const joined = splitTemplate(text).map((part) => {
           if (part.kind === "text") return part.text.replaceAll("${", () => "$${");

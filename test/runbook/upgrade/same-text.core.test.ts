@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 import { compileRunbook } from "../../../src/runbook/compile.ts";
 import type { CompiledStep } from "../../../src/runbook/compiled.ts";
@@ -111,9 +111,9 @@ function attempt(write: () => readonly string[]): readonly string[] | "refused" 
 }
 
 describe("a random text and its upgrade", () => {
-  it("read the same for all values, and a second upgrade changes nothing", () => {
+  it("read the same for all values, and a second upgrade changes nothing", async () => {
     const conditions = { before: 0, after: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(template, template, style, (manual, command, options) => {
         const steps = stringify([{ id: "x", manual, commands: ["first", command] }], options);
         const source = runbookWith(steps.trimEnd().replaceAll(/^(?=.)/gmu, "  "));

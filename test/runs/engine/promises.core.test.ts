@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { covers } from "../../../src/people/access/person.ts";
 import { decide } from "../../../src/runs/engine/decide.ts";
 import { effects } from "../../../src/runs/engine/effects.ts";
@@ -91,9 +91,9 @@ function firstViolation(given: Scenario, decideBy: Decide, count: (attempts: num
 }
 
 describe("whatever people, time and external systems do", () => {
-  it("P1 and P2: every call has its own approval, by enough permitted people, for exactly it and the facts as they are", () => {
+  it("P1 and P2: every call has its own approval, by enough permitted people, for exactly it and the facts as they are", async () => {
     let attempts = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(life, (given) => {
         expect(firstViolation(given, decide, (made) => void (attempts += made))).toBeUndefined();
       }),
@@ -103,9 +103,9 @@ describe("whatever people, time and external systems do", () => {
     expect(attempts).toBeGreaterThan(LIVES / 20);
   });
 
-  it("P2: after a take-over nothing that changes anything is wanted, and a response from the dead instance changes nothing", () => {
+  it("P2: after a take-over nothing that changes anything is wanted, and a response from the dead instance changes nothing", async () => {
     let takenOver = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(life, (given) => {
         runScenario(given, ({ before, command, events, after }) => {
           if (command.type === "take-over" && after.status === "open") {
@@ -122,8 +122,8 @@ describe("whatever people, time and external systems do", () => {
     expect(takenOver).toBeGreaterThan(LIVES / 100);
   });
 
-  it("an open run is always in a phase that can be described, and its state matches its events", () => {
-    fc.assert(
+  it("an open run is always in a phase that can be described, and its state matches its events", async () => {
+    await fc.assert(
       fc.property(life, (given) => {
         runScenario(given, ({ before, events, after }) => {
           if (after.status === "none") throw new Error("the run is gone");
@@ -221,11 +221,11 @@ const FAULTS: readonly { readonly name: string; readonly decideBy: Decide }[] = 
 ];
 
 describe("the witness", () => {
-  it.each(FAULTS)("would see it when $name", ({ decideBy }) => {
-    const result = fc.check(
+  it.each(FAULTS)("would see it when $name", async ({ decideBy }) => {
+    const search = fc.assert(
       fc.property(life, (given) => firstViolation(given, decideBy, () => {}) === undefined),
       { numRuns: LIVES_TO_FIND_A_FAULT, endOnFailure: true },
     );
-    expect(result.failed).toBe(true);
+    await expect(search).rejects.toThrow(Error);
   });
 });

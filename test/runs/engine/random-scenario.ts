@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Actor } from "../../../src/people/access/person.ts";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import { decide } from "../../../src/runs/engine/decide.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { evolve, initialRun, replay } from "../../../src/runs/engine/evolve.ts";
 import type { Run } from "../../../src/runs/engine/run.ts";
@@ -29,8 +29,8 @@ function oneByOne(events: readonly RunEvent[], from: Run = initialRun): Run {
 describe("a replay", () => {
   const timelines = fc.oneof({ arbitrary: anyTimeline, weight: 20 }, fc.constant(nestedTimeline()));
 
-  it("gives the same run in one go, event by event, and from any point, whose state stays as it was", () => {
-    fc.assert(
+  it("gives the same run in one go, event by event, and from any point, whose state stays as it was", async () => {
+    await fc.assert(
       fc.property(timelines, fc.nat(), (events, position) => {
         const at = position % (events.length + 1);
         const point = replay(events.slice(0, at));

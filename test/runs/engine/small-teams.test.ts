@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Access } from "../../../src/config/sections/access.ts";
 import { shortagesOf } from "../../../src/runs/engine/approver-shortage.ts";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
@@ -46,12 +46,12 @@ function atGate(team: Access, starter: string) {
 }
 
 describe("too few approvers", () => {
-  it("are reported at the start and at the gate exactly when everybody's approval makes no call", () => {
+  it("are reported at the start and at the gate exactly when everybody's approval makes no call", async () => {
     const others = fc.dictionary(
       fc.constantFrom("b", "c", "d"),
       fc.constantFrom("viewer", "responder", "approver", "admin"),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom("responder", "approver"), others, fc.boolean(), (a, rest, starterMayApprove) => {
         const gate = atGate(teamOf({ a, ...rest }, { starterMayApprove }), "a");
         expect(gate.warnings()).toHaveLength(gate.isCalledAfter(["a", ...Object.keys(rest)]) ? 0 : 2);

@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Actor } from "../../../src/people/access/person.ts";
 import type { Run } from "../../../src/runs/engine/run.ts";
 import type { RunRequest, RunStore } from "../../../src/runs/runner/ports.ts";
@@ -55,14 +55,13 @@ type Move = { readonly slot: Slot; readonly run: 0 | 1 } & (
 );
 
 const common = { slot: fc.constantFrom<Slot>(0, 1), run: fc.constantFrom<0 | 1>(0, 0, 1) };
-const just = <T>(value: T) => fc.constant(value);
 const move: fc.Arbitrary<Move> = fc.oneof(
-  { weight: 5, arbitrary: fc.record({ ...common, type: just("agree" as const) }) },
+  { weight: 5, arbitrary: fc.record({ ...common, type: fc.constant("agree" as const) }) },
   {
     weight: 3,
     arbitrary: fc.record({
       ...common,
-      type: just("approve" as const),
+      type: fc.constant("approve" as const),
       by: fc.constantFrom(alice, bob, carol, dave),
       phrase: fc.constantFrom("prod", "prod", "prod", "stage"),
     }),
@@ -71,7 +70,7 @@ const move: fc.Arbitrary<Move> = fc.oneof(
     weight: 4,
     arbitrary: fc.record({
       ...common,
-      type: just("answer" as const),
+      type: fc.constant("answer" as const),
       request: fc.constantFrom("retry", "retry", "retry", "reject", "mark-done", "abort", "break-lock", "skip"),
     }),
   },
@@ -79,7 +78,7 @@ const move: fc.Arbitrary<Move> = fc.oneof(
     weight: 4,
     arbitrary: fc.record({
       ...common,
-      type: just("later" as const),
+      type: fc.constant("later" as const),
       milliseconds: fc.constantFrom(1000, 2000, 7000, 31_000, 31_000, 11 * 60_000, 16 * 60_000),
     }),
   },
@@ -87,12 +86,15 @@ const move: fc.Arbitrary<Move> = fc.oneof(
     weight: 1,
     arbitrary: fc.record({
       ...common,
-      type: just("clock" as const),
+      type: fc.constant("clock" as const),
       milliseconds: fc.constantFrom(-20 * 60_000, -40_000, 40_000, 20 * 60_000, 0),
     }),
   },
-  { weight: 1, arbitrary: fc.record({ ...common, type: just("facts" as const), voters: fc.constantFrom(3, 4) }) },
-  { weight: 1, arbitrary: fc.record({ ...common, type: just("wake" as const) }) },
+  {
+    weight: 1,
+    arbitrary: fc.record({ ...common, type: fc.constant("facts" as const), voters: fc.constantFrom(3, 4) }),
+  },
+  { weight: 1, arbitrary: fc.record({ ...common, type: fc.constant("wake" as const) }) },
 );
 
 type Scenario = TownPlan & { readonly moves: readonly Move[] };
@@ -259,7 +261,7 @@ describe("whatever dies, sleeps, fails or is set, and whenever", () => {
   it("P1 and P2: no call without its own approval, its lock and its run, none twice, and no run is left behind", async () => {
     const began = performance.now();
     await fc.assert(
-      fc.asyncProperty(life, async (given) => {
+      fc.property(life, async (given) => {
         expect(await firstViolation(given)).toBeUndefined();
       }),
       { numRuns: LIVES, endOnFailure: process.env["SEALWATCH_SHRINK"] === undefined },
@@ -327,10 +329,10 @@ function readsWhatWas(truth: RunStore, holder: string): RunStore {
 describe("the witness", () => {
   // Verifies that the test above can detect these bugs. Finding the rarest one can take thousands of scenarios.
   (FULL_RUN ? it : it.skip).each(FAULTS)("would see it when a store $name", async ({ fault }) => {
-    const result = await fc.check(
-      fc.asyncProperty(life, async (given) => (await firstViolation(given, fault)) === undefined),
+    const search = fc.assert(
+      fc.property(life, async (given) => (await firstViolation(given, fault)) === undefined),
       { numRuns: LIVES_TO_FIND_A_FAULT, endOnFailure: true },
     );
-    expect(result.failed).toBe(true);
+    await expect(search).rejects.toThrow(Error);
   });
 });

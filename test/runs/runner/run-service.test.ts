@@ -273,7 +273,12 @@ function clusterOf(fixture: Fixture): VaultCluster {
     name: "prod",
     nodes: [],
     identity: async () => ({ clusterId: "c", clusterName: "prod" }),
-    activeNode: async () => ({ name: "vault-0", change: async () => void fixture.calls++ }),
+    activeNode: async () => ({
+      name: "vault-0",
+      change: async () => {
+        fixture.calls++;
+      },
+    }),
     operator: { open: async () => ({ cluster, end: async () => ({ revoked: "not-needed", text: "" }) }) },
   } as unknown as VaultCluster;
   return cluster;

@@ -37,7 +37,10 @@ function slowStartSuite(openPair: () => Promise<readonly [ClosableParts, Closabl
   async function setUp() {
     const stack = new AsyncDisposableStack();
     const stores = await openPair();
-    for (const store of stores) stack.defer(async () => void (await store.close()));
+    for (const store of stores)
+      stack.defer(async () => {
+        await store.close();
+      });
     const { slow, reached, resume } = holdBack(stores[0]);
     const replicaOn = (store: RunParts, holder: string) =>
       stack.adopt(

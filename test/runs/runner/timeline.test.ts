@@ -80,7 +80,9 @@ describe("createTimeline", () => {
     await timeline.dispatch("R1", start("R1"));
     // carol's confirmation is stored between bob's load and his append.
     const slow = createTimeline({
-      store: interposing(store, async () => void (await timeline.dispatch("R1", confirm(carol)))),
+      store: interposing(store, async () => {
+        await timeline.dispatch("R1", confirm(carol));
+      }),
       compile,
     });
     expect(await slow.dispatch("R1", confirm(bob))).toEqual({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   CHAIN_START,
   extendChain,
@@ -139,9 +139,9 @@ const tampered: fc.Arbitrary<Tampered> = fc
   .filter(({ first }) => first > 0);
 
 describe("the chain of a timeline", () => {
-  it(`finds each of ${TAMPERINGS} tamperings, at the first event that is not what it was`, () => {
+  it(`finds each of ${TAMPERINGS} tamperings, at the first event that is not what it was`, async () => {
     const seen = new Map<string, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(tampered, ({ kind, entries, head, first }) => {
         seen.set(kind, (seen.get(kind) ?? 0) + 1);
         const found = firstBreak("R1", entries, head);
@@ -155,8 +155,8 @@ describe("the chain of a timeline", () => {
     expect(seen.size).toBe(9);
   });
 
-  it("fits what the program wrote, in however many pieces", () => {
-    fc.assert(
+  it("fits what the program wrote, in however many pieces", async () => {
+    await fc.assert(
       fc.property(run, ({ entries, head }) => {
         expect(firstBreak("R1", entries, head)).toBeUndefined();
       }),
@@ -164,8 +164,8 @@ describe("the chain of a timeline", () => {
     );
   });
 
-  it("finds a head that is another's, and a count that is", () => {
-    fc.assert(
+  it("finds a head that is another's, and a count that is", async () => {
+    await fc.assert(
       fc.property(run, hash, fc.integer({ min: 1, max: 5 }), ({ entries, head }, other, more) => {
         expect(firstBreak("R1", entries, { ...head, head: other })).toBe(entries.length);
         expect(firstBreak("R1", entries, { ...head, version: head.version + more })).toBe(entries.length + 1);
@@ -179,8 +179,8 @@ describe("the chain of a timeline", () => {
 });
 
 describe("what no chain can find by itself", () => {
-  it("is a timeline that was written anew from some event on, with every later hash and the run's own row", () => {
-    fc.assert(
+  it("is a timeline that was written anew from some event on, with every later hash and the run's own row", async () => {
+    await fc.assert(
       fc.property(run, position, text, ({ entries, head }, index, put) => {
         const here = at(entries, index);
         const before = { version: here, head: entries[here - 1]?.hash ?? CHAIN_START };
@@ -195,8 +195,8 @@ describe("what no chain can find by itself", () => {
     );
   });
 
-  it("is an end that was cut off together with the run's own row, and a run that is gone with its row", () => {
-    fc.assert(
+  it("is an end that was cut off together with the run's own row, and a run that is gone with its row", async () => {
+    await fc.assert(
       fc.property(run, position, ({ entries, head }, keep) => {
         const left = entries.slice(0, at(entries, keep));
         const cut = { version: left.length, head: left.at(-1)?.hash ?? CHAIN_START };

@@ -58,7 +58,7 @@ function singleEvents(victim: () => Victim, numRuns: number): void {
   it("finds any change of any character of any event, at that event", async () => {
     const edit = fc.record({ sequence: anySequence, position: fc.nat(), character: fc.string({ maxLength: 2 }) });
     await fc.assert(
-      fc.asyncProperty(edit, async ({ sequence, position, character }) => {
+      fc.property(edit, async ({ sequence, position, character }) => {
         let isSame = true;
         const found = await verifyAfter(
           victim(),
@@ -78,7 +78,7 @@ function singleEvents(victim: () => Victim, numRuns: number): void {
   it("finds any changed hash, at that event", async () => {
     const hash = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => Buffer.from(bytes).toString("hex"));
     await fc.assert(
-      fc.asyncProperty(anySequence, hash, async (sequence, other) => {
+      fc.property(anySequence, hash, async (sequence, other) => {
         const found = await verifyAfter(
           victim(),
           changed(sequence, (entry) => ({ ...entry, hash: other })),
@@ -108,7 +108,7 @@ function wholeTimelines(victim: () => Victim, numRuns: number): void {
       .tuple(anySequence, anySequence)
       .map(([left, right]) => [Math.min(left, right), Math.max(left, right)] as const);
     await fc.assert(
-      fc.asyncProperty(range, async ([first, last]) => {
+      fc.property(range, async ([first, last]) => {
         const found = await verifyAfter(victim(), (entries) =>
           entries.filter(({ sequence }) => sequence < first || sequence > last),
         );
@@ -120,7 +120,7 @@ function wholeTimelines(victim: () => Victim, numRuns: number): void {
 
   it("finds a deletion that renumbers what is behind it", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 1, max: EVENTS - 1 }), async (gone) => {
+      fc.property(fc.integer({ min: 1, max: EVENTS - 1 }), async (gone) => {
         const found = await verifyAfter(victim(), (entries) =>
           entries
             .filter(({ sequence }) => sequence !== gone)
@@ -134,7 +134,7 @@ function wholeTimelines(victim: () => Victim, numRuns: number): void {
 
   it("finds any two events that were swapped, at the first of them", async () => {
     await fc.assert(
-      fc.asyncProperty(anySequence, anySequence, async (left, right) => {
+      fc.property(anySequence, anySequence, async (left, right) => {
         fc.pre(left !== right);
         const positions = new Map([
           [left, right],

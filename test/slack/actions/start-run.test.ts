@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { types } from "@slack/bolt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkView } from "../../../src/demo/slack/check/payload.ts";
 import { Runbook } from "../../../src/runbook/schema.ts";
 import { namedBy, optionOf } from "../../../src/slack/actions/fields.ts";
@@ -36,8 +36,8 @@ const inputsOf = (view: types.ModalView): readonly types.InputBlock[] =>
   view.blocks.filter((block): block is types.InputBlock => block.type === "input");
 
 describe("the form for a run's inputs", () => {
-  it("is taken by slack, whatever the runbook, the clusters and what was given are called", () => {
-    fc.assert(
+  it("is taken by slack, whatever the runbook, the clusters and what was given are called", async () => {
+    await fc.assert(
       fc.property(
         text,
         fc.array(name, { minLength: 1, maxLength: 130 }),
@@ -163,8 +163,8 @@ describe("the form for a run's inputs", () => {
 });
 
 describe("an option", () => {
-  it("stands for its name, however long or strange that is", () => {
-    fc.assert(
+  it("stands for its name, however long or strange that is", async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(name, { minLength: 1, maxLength: 60 }), (names) => {
         for (const each of names) {
           const { text: shown, value } = optionOf(each);

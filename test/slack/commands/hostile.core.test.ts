@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readWords } from "../../../src/slack/commands/read-words.ts";
 import { catalogOf, factsOf, fakeBot, runbookOf, type, type FakeBot } from "../fake-bot.ts";
 import { checked, gateOpened, started, stuck, T0 } from "../timeline.ts";
@@ -121,7 +121,7 @@ const FOREIGN_MARKUP = /<(?:!(?!date\^)|@|#(?!C0INCIDENTS)|https?:\/\/(?!sealwat
 describe("/vault with hostile text everywhere", () => {
   it("gives replies that slack accepts, that ping nobody, link nowhere else and repeat no secret", async () => {
     await fc.assert(
-      fc.asyncProperty(hostile, fc.constantFrom(1, 2, 20), async (text, count) => {
+      fc.property(hostile, fc.constantFrom(1, 2, 20), async (text, count) => {
         const bot = botOf(text, count);
         for (const command of COMMANDS) {
           const reply = await type(bot, command);
@@ -137,7 +137,7 @@ describe("/vault with hostile text everywhere", () => {
     const bot = botOf("prod", 2);
     bot.runs.answerStart = () => ({ ok: true, runId: "R7" });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom("", "status ", "run ", "runbook ", "runbook nothing ", "backup ", "leases ", "runs "),
         hostile,
         async (command, text) => {
@@ -151,8 +151,8 @@ describe("/vault with hostile text everywhere", () => {
     expect(bot.runs.started).toEqual([]);
   });
 
-  it("reads words that hold together, whatever is typed", () => {
-    fc.assert(
+  it("reads words that hold together, whatever is typed", async () => {
+    await fc.assert(
       fc.property(hostile, (text) => {
         for (const word of readWords(text)) expect(word).not.toBe("");
       }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   bucketLane,
   createLanes,
@@ -58,11 +58,11 @@ describe("any lane", () => {
 });
 
 describe("the lane of edits", () => {
-  it("lets at most forty through in any minute, for any sequence of requests", () => {
+  it("lets at most forty through in any minute, for any sequence of requests", async () => {
     const requests = fc.array(fc.record({ laterMs: fc.nat(20_000), rank: fc.constantFrom<Rank>(0, 1, 2) }), {
       maxLength: 400,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(requests, (all) => {
         const lane = createLanes()(EDIT_LANE);
         const taken: number[] = [];

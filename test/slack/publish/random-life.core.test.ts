@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { alertId } from "../../../src/alerting/records/read-alerts.ts";
 import type { Fault } from "../../../src/demo/slack/web-api.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
@@ -187,7 +187,7 @@ async function wantedOf(fixture: PublisherFixture, id: string) {
 describe("publishers that crash, lose their lock and meet every fault of slack", () => {
   it("make every message true in the end, and post nothing twice", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(move, { minLength: 20, maxLength: 60 }),
         fc.array(death, { maxLength: 6 }),
         fc.constantFrom(littleInsight, UNRESPONSIVE),

@@ -1,5 +1,5 @@
 import { describe, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { OpenRun } from "../../../src/runs/engine/run.ts";
 import { answerModal } from "../../../src/slack/actions/answer.ts";
@@ -134,8 +134,8 @@ function context(untrusted: string, steps: RunContext["steps"]): Partial<RunCont
 describe("whatever is in a run", () => {
   it.each([{ steps: "classic" as const }, { steps: "plan" as const }])(
     "every message of it is taken by Slack, and nothing foreign in it works ($steps)",
-    ({ steps }) => {
-      fc.assert(
+    async ({ steps }) => {
+      await fc.assert(
         fc.property(hostile, (untrusted) => {
           for (const events of timelines(untrusted))
             for (const message of render(events, context(untrusted, steps)).messages) expectHarmless(message);
@@ -145,8 +145,8 @@ describe("whatever is in a run", () => {
     },
   );
 
-  it("a question that was closed is harmless too, and so is the trace", () => {
-    fc.assert(
+  it("a question that was closed is harmless too, and so is the trace", async () => {
+    await fc.assert(
       fc.property(hostile, (untrusted) => {
         const { run } = loaded([begun(untrusted), ...stuck(untrusted), { ...finished(), text: untrusted } as RunEvent]);
         expectHarmless(closedMessage(run, "stuck", "step_down"));
@@ -156,9 +156,9 @@ describe("whatever is in a run", () => {
     );
   });
 
-  it("every form of it is taken by Slack, and nothing foreign in it works", () => {
+  it("every form of it is taken by Slack, and nothing foreign in it works", async () => {
     const location = { channel: "C1", threadTs: "1.000100" };
-    fc.assert(
+    await fc.assert(
       fc.property(hostile, (untrusted) => {
         const run = openRun([begun(untrusted), ...gateOpened(foreignGate(untrusted))]);
         const [record] = run.gates;
@@ -192,8 +192,8 @@ describe("sixty steps with ten kilobytes each", () => {
 });
 
 describe("whatever is in an alert", () => {
-  it("its card and its end are taken by Slack, and nothing foreign in them works", () => {
-    fc.assert(
+  it("its card and its end are taken by Slack, and nothing foreign in them works", async () => {
+    await fc.assert(
       fc.property(hostile, fc.nat({ max: 60 }), (untrusted, count) => {
         const labels = {
           alertname: untrusted,

@@ -1,5 +1,5 @@
 import { expect } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkMessage, checkView } from "../../../src/demo/slack/check/payload.ts";
 import type { Content } from "../../../src/slack/render/content.ts";
 import { fitMessage, fitView, MAX } from "../../../src/slack/render/limits.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { types } from "@slack/bolt";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkMessage, checkView, textSum } from "../../../src/demo/slack/check/payload.ts";
 import { field, modal, NO_METADATA } from "../../../src/slack/actions/form.ts";
 import { buttons, context, header, section, type Block } from "../../../src/slack/render/content.ts";
@@ -66,8 +66,8 @@ function verbatim(held: Block): Block {
 }
 
 describe("making a message fit", () => {
-  it("gives something that slack takes, whatever it is made from", () => {
-    fc.assert(
+  it("gives something that slack takes, whatever it is made from", async () => {
+    await fc.assert(
       fc.property(text, fc.array(block, { maxLength: 80 }), (fallback, blocks) => {
         const fitted = fitMessage(clean({ text: fallback, blocks }));
         expect(checkMessage(fitted, "post")).toBeUndefined();
@@ -157,8 +157,8 @@ describe("making a view fit", () => {
   const input = field(BLOCKS.reason, "Why?");
   const home = (blocks: readonly Block[]): Parameters<typeof fitHome>[0] => ({ type: "home", blocks: [...blocks] });
 
-  it("gives a Home that slack takes, whatever it is made from", () => {
-    fc.assert(
+  it("gives a Home that slack takes, whatever it is made from", async () => {
+    await fc.assert(
       fc.property(fc.array(block, { maxLength: 150 }), (blocks) => {
         const onHome = blocks.filter(({ type }) => type !== "plan");
         const fitted = fitHome(clean(home(onHome)));

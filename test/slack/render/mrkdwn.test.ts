@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { plain } from "../../../src/lib/plain-text.ts";
 import { bold, code, codeBlock, escape, line, link, mentions, time } from "../../../src/slack/render/mrkdwn.ts";
 
@@ -19,9 +19,9 @@ describe("foreign text in mrkdwn", () => {
     expect(escape(text)).toBe(shown);
   });
 
-  it("never has markup, whatever it is", () => {
+  it("never has markup, whatever it is", async () => {
     const hostile = fc.string({ unit: fc.constantFrom("<", ">", "!", "@", "#", "&", "|", "`", "a", "\n", "channel") });
-    fc.assert(fc.property(hostile, (text) => expect(escape(text)).not.toMatch(/[<>]/u)));
+    await fc.assert(fc.property(hostile, (text) => expect(escape(text)).not.toMatch(/[<>]/u)));
   });
 
   it.each([

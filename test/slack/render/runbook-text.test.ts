@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Runbook } from "../../../src/runbook/schema.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { headerText, runLine, runText } from "../../../src/slack/render/runbook-text.ts";
@@ -127,7 +127,7 @@ describe("a value that was filled in", () => {
     expect(renderTemplate(template, value)).toBe(shown);
   });
 
-  it("adds no link, block or mention, whatever it is", () => {
+  it("adds no link, block or mention, whatever it is", async () => {
     const template = `\${v}\n${FENCE}\n\${v}\n${FENCE}\n[wiki](https://a.example/) \${v}`;
     const parts = [
       FENCE,
@@ -141,7 +141,7 @@ describe("a value that was filled in", () => {
       "\uFFF9",
       `\n${FENCE}\n`,
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...parts)), (list) => {
         const shown = renderTemplate(template, list.join(""));
         expect(shown.match(/<[^<>]*>|[<>]/gu)).toEqual(["<https://a.example/|wiki>"]);

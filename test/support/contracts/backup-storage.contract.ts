@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { StorageDestination } from "../../../src/backup/destination-client.ts";
 import { NoSuchObject } from "../../../src/cloud/object-failures.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
@@ -127,7 +127,7 @@ function brokenWrites(open: Open, large: Buffer): void {
   /** Breaks a write before the first byte, after the last, and at random bytes between them. */
   const atAnyByte = async (breakAt: (fixture: StorageFixture, sent: AsyncIterable<Uint8Array>) => Promise<void>) => {
     await using fixture = await open();
-    const nothingAppears = fc.asyncProperty(fc.noBias(fc.nat(large.length)), async (bytes) => {
+    const nothingAppears = fc.property(fc.noBias(fc.nat(large.length)), async (bytes) => {
       await breakAt(fixture, inPieces(large.subarray(0, bytes), 70_001));
       expect(await use(fixture).keys()).toEqual([]);
       expect((await fixture.unfinished?.()) ?? 0).toBe(0);

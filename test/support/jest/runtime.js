@@ -75,11 +75,10 @@ export default class NodeRuntime extends Runtime {
 
 function seeded() {
   return `
-    import fc from ${JSON.stringify(import.meta.resolve("fast-check"))};
+    import * as fc from ${JSON.stringify(import.meta.resolve("fast-check"))};
     export * from ${JSON.stringify(import.meta.resolve("fast-check"))};
     fc.configureGlobal({ seed: ${SEED} });
     export const assert = (property, options) =>
       fc.assert(property, { endOnFailure: ${TIMES > 1}, ...options, numRuns: (options?.numRuns ?? 100) * ${TIMES} });
-    export default { ...fc, assert };
   `;
 }

@@ -209,7 +209,9 @@ const PLAYS: readonly Scenario[] = [
   {
     runbook: "rotate-database-root",
     begin: { command: "runbook rotate-database-root prod connection=orders" },
-    breakIt: async ({ app }) => void (await (await fetch(`${app.address}/metrics`)).text()),
+    breakIt: async ({ app }) => {
+      await (await fetch(`${app.address}/metrics`)).text();
+    },
     answers: { alone: "yes", way_in: "yes" },
   },
   { runbook: "replication-dr", begin: { command: "runbook replication-dr prod" }, ends: "stopped" },

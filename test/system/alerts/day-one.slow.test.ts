@@ -42,7 +42,9 @@ async function expectAlerts(server: OpenBaoCluster, tokens: Record<string, strin
   const causes: string[] = [];
   const logger: Logger = {
     ...silentLogger,
-    warn: (_message, facts) => void (facts?.["vault_cluster"] === "good" && causes.push(String(facts["cause"]))),
+    warn: (_message, facts) => {
+      if (facts?.["vault_cluster"] === "good") causes.push(String(facts["cause"]));
+    },
   };
   const { url } = stack.use(await serve({ clusters, collectors, logger, clock: { now: () => Date.now() } }));
   const tuning = await impatient([...PROBLEM_ALERTS, "SealwatchCollectorFailing", "SealwatchTokenEndsSoon"]);

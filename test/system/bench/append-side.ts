@@ -40,7 +40,9 @@ async function openBare(): Promise<Side> {
   await client.query("CREATE TABLE IF NOT EXISTS bare (run TEXT, place INTEGER, text TEXT, PRIMARY KEY (run, place))");
   const insert = "INSERT INTO bare VALUES ($1, $2, $3)";
   return {
-    append: async (round, at) => void (await client.query(insert, [`${process.pid}-${round}`, at, TEXT])),
+    append: async (round, at) => {
+      await client.query(insert, [`${process.pid}-${round}`, at, TEXT]);
+    },
     close: async () => await client.end(),
   };
 }

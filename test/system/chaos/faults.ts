@@ -16,8 +16,9 @@ const outage = async (dice: Dice): Promise<void> => await delay(dice.between(200
 const REPLICA: Readonly<Record<string, Fault>> = {
   "a replica is killed": async ({ fixture, dice }) => await restart(dice.pick(fixture.replicas), dice, "SIGKILL"),
   "a replica is replaced": async ({ fixture, dice }) => await restart(dice.pick(fixture.replicas), dice, "SIGTERM"),
-  "both replicas are killed": async ({ fixture, dice }) =>
-    void (await Promise.all(fixture.replicas.map(async (replica) => await restart(replica, dice, "SIGKILL")))),
+  "both replicas are killed": async ({ fixture, dice }) => {
+    await Promise.all(fixture.replicas.map(async (replica) => await restart(replica, dice, "SIGKILL")));
+  },
   "a replica is frozen": async ({ fixture, dice }) => await freeze(dice.pick(fixture.replicas), dice),
   "a replica is killed as it sends a change": async (round) =>
     await atNextChange(round, async (replica) => await restart(replica, round.dice, "SIGKILL")),
@@ -60,7 +61,9 @@ const VAULT: Readonly<Record<string, Fault>> = {
     await outage(dice);
     node.resume();
   },
-  "the leader steps down": async ({ fixture }) => void (await fixture.asRoot("PUT", "sys/step-down")),
+  "the leader steps down": async ({ fixture }) => {
+    await fixture.asRoot("PUT", "sys/step-down");
+  },
   "a replica is cut off from the nodes": async ({ fixture, dice }) => {
     const restores = dice.pick(fixture.replicas).toNodes.map((relay) => relay.cut());
     await outage(dice);

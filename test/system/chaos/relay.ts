@@ -23,14 +23,18 @@ export async function startRelay(ports: readonly number[], tap?: Tap): Promise<R
       sockets.add(socket.setNoDelay().on("error", () => {}));
       socket.on("close", () => sockets.delete(socket));
     }
-    let sent = Promise.resolve();
+    let sent: Promise<unknown> = Promise.resolve();
     client.on("data", (bytes) => {
       const held = tap?.(bytes) ?? true;
-      sent = sent.then(async () => void ((await held) && !isCut && server.write(bytes)));
+      sent = sent.then(async () => (await held) && !isCut && server.write(bytes));
     });
-    server.on("data", (bytes) => void (isCut || client.write(bytes)));
+    server.on("data", (bytes) => {
+      if (!isCut) client.write(bytes);
+    });
     client.on("close", () => void sent.then(() => isCut || server.end()));
-    server.on("close", () => void (isCut || client.end()));
+    server.on("close", () => {
+      if (!isCut) client.end();
+    });
   });
   listener.listen(0, "127.0.0.1");
   await once(listener, "listening");

@@ -32,8 +32,9 @@ function suite(product: ServerProduct): void {
   afterAll(() => resources.disposeAsync());
 
   /** On a busy machine a scrape may be cut short, so what is expected need only come true soon. */
-  const soon = async (check: (view: View) => Promise<void>): Promise<void> =>
-    void (await waitFor("the dashboards", async () => await check(fixture.view()).then(() => true), { everyMs: 500 }));
+  const soon = async (check: (view: View) => Promise<void>): Promise<void> => {
+    await waitFor("the dashboards", async () => await check(fixture.view()).then(() => true), { everyMs: 500 });
+  };
 
   it("show a healthy cluster as it is, and count nothing twice for two replicas", async () => {
     await fixture.finishRun();

@@ -77,8 +77,9 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
     if (!result.ok) throw new Error(result.why);
     return result.runId;
   };
-  const waitForEnd = async (runId: string): Promise<void> =>
-    void (await seeRun(app, runId, "ended", ({ run }) => run.status === "finished"));
+  const waitForEnd = async (runId: string): Promise<void> => {
+    await seeRun(app, runId, "ended", ({ run }) => run.status === "finished");
+  };
   // Before the first scrape, because the drills are looked up only every five minutes.
   await waitForEnd(await startRun("sealed-node", { node: (await cluster.activeNode()).name }, true));
   await createDrillRecords(app.core.store.records).put("prod", "local", { ...PASSED_DRILL, startedAt: Date.now() });
@@ -93,8 +94,9 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
       rules: await writeRules(home, await impatient([...PROBLEM_ALERTS, "SealwatchCollectorFailing"])),
     }),
   );
-  const until = async (query: string): Promise<void> =>
-    void (await waitFor(query, async () => (await prometheus.query(query))[0], { everyMs: 250 }));
+  const until = async (query: string): Promise<void> => {
+    await waitFor(query, async () => (await prometheus.query(query))[0], { everyMs: 250 });
+  };
   await until("count(sealwatch_raft_margin == 1) == 2");
   const from = Math.floor(Date.now() / 1000);
 

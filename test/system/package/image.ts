@@ -65,7 +65,7 @@ export async function assembleImage(root: string, work: string): Promise<string>
  */
 export async function runImage(root: string, work: string): Promise<string> {
   const image = join(work, "image");
-  await makeBase(root, image);
+  await makeBase(image);
   await writeFile(join(image, "run.sh"), script((await readStages(root)).at(-1) ?? []));
   await cp(join(import.meta.dirname, "load-parts.ts"), join(work, "load-parts.ts"));
   const { stdout } = await run("unshare", ["--mount", "--net", "--pid", "--fork", "sh", "run.sh"], {
@@ -95,13 +95,13 @@ async function copyInto(
   }
 }
 
-/** What `node:24-slim` has and the program needs: Debian, Node, and a user. */
-async function makeBase(root: string, image: string): Promise<void> {
+/** What `node:26-slim` has and the program needs: Debian, Node, and a user. */
+async function makeBase(image: string): Promise<void> {
   for (const folder of ["usr", "local/bin", "etc", "proc", "dev", "tmp", "var/lib"])
     await mkdir(join(image, folder), { recursive: true });
   for (const folder of ["bin", "lib", "lib64", "sbin"]) await symlink(`usr/${folder}`, join(image, folder));
   await writeFile(join(image, "etc/passwd"), "root:x:0:0::/:/bin/sh\nnode:x:1000:1000::/:/bin/sh\n");
-  await cp(join(root, "node_modules/node/bin/node"), join(image, "local/bin/node"));
+  await cp(process.execPath, join(image, "local/bin/node"));
 }
 
 /** Mounts the root, carries out the stage's RUN lines, and starts the server as both users. */

@@ -34,7 +34,7 @@ beforeAll(async () => {
 });
 afterAll(async () => await rm(work, { recursive: true, force: true }));
 
-/** The program of one Node version: the checkout's own, or one that is installed once into .cache. */
+/** The program of one Node version: the one that runs the tests, or one that is installed once into .cache. */
 async function nodeOf(version: string): Promise<string> {
   if (process.versions.node.startsWith(`${version}.`)) return process.execPath;
   const folder = join(root, ".cache", "node", version);
@@ -171,15 +171,15 @@ describe("the package:", () => {
       if (line === LOCAL_TARBALL) ({ folder } = installed);
       else await rm(installed.folder, { recursive: true });
     });
-  for (const line of ["22.19", "22", "24", "26"])
-    it(`Node ${line}: --version, serve, runbook lint and test${line === "22.19" ? ", demo --tour" : ""}`, async () => {
+  for (const line of ["26.0", "26"])
+    it(`Node ${line}: --version, serve, runbook lint and test${line === "26.0" ? ", demo --tour" : ""}`, async () => {
       const installed = { folder, node: await nodeOf(line) };
       assert.ok((await sealwatch(installed, "--version")).trim() === version, "another version");
       await serve(installed);
       const runbooks = join(folder, "node_modules", "sealwatch", "runbooks");
       await sealwatch(installed, "runbook", "lint", runbooks);
       await sealwatch(installed, "runbook", "test", join(runbooks, "stale-backup.test.yaml"));
-      if (line === "22.19") await sealwatch(installed, "demo", "--tour");
+      if (line === "26.0") await sealwatch(installed, "demo", "--tour");
     });
   it("docs says that it needs a checkout", async () => {
     const refused = { code: 2, stderr: /In a checkout of sealwatch, run: npm run generate/u };
@@ -187,9 +187,9 @@ describe("the package:", () => {
   });
 
   it("an older Node gets a one-line error that says what is needed", async () => {
-    const installed = { folder, node: await nodeOf("20") };
+    const installed = { folder, node: await nodeOf("24") };
     const output = await sealwatch(installed, "--version").catch((error: { stderr: string }) => error.stderr);
-    assert.ok(/^sealwatch: this is Node 20[.]\S+, and sealwatch needs 22[.]19 .*\n$/u.test(output), output);
+    assert.ok(/^sealwatch: this is Node 24[.]\S+, and sealwatch needs Node 26 .*\n$/u.test(output), output);
   });
   it("npm uninstall leaves nothing behind", async () => await uninstall(folder));
   (existsSync("/usr/bin/systemd-analyze") ? it : it.skip)(

@@ -10,7 +10,7 @@ const major = (version: string): string => /\d+/u.exec(version)?.[0] ?? version;
 
 describe("the Dockerfile", () => {
   let instructions: readonly Instruction[] = [];
-  let manifest: { version: string; license: string; devDependencies: Readonly<Record<string, string>> };
+  let manifest: { version: string; license: string; engines: { node: string } };
 
   const all = (name: string): readonly string[] =>
     instructions.filter((one) => one.name === name).map(({ args }) => args);
@@ -30,10 +30,10 @@ describe("the Dockerfile", () => {
     expect(instructions.map(({ name }) => name).filter((name) => name === "FROM")).toHaveLength(3);
   });
 
-  it("runs the Node that the tests run", () => {
+  it("runs the Node that the package requires", () => {
     const images = new Set(all("FROM").map((image) => image.split(" ")[0]));
 
-    expect([...images]).toEqual([`node:${major(manifest.devDependencies["node"] ?? "")}-slim`]);
+    expect([...images]).toEqual([`node:${major(manifest.engines.node)}-slim`]);
   });
 
   it("copies only what is there, and what .dockerignore lets through", async () => {

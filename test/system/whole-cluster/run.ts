@@ -24,7 +24,7 @@ await Promise.all([mkdir(archives), mkdir(context)]);
 
 /** Builds an image into an archive, which the cluster imports. Only sealwatch's own image comes from the registry. */
 const build = async (image: string, step: string): Promise<void> => {
-  await writeFile(join(context, "Dockerfile"), `FROM node:24-slim\n${step}\n`);
+  await writeFile(join(context, "Dockerfile"), `FROM node:26-slim\n${step}\n`);
   await shell(`${engine} build --tag ${image} ${context}`);
   await shell(`${engine} save --output ${join(archives, image.replaceAll(/\W/gu, "-"))}.tar ${image}`);
   await shell(`${engine} rmi --no-prune ${image}`);

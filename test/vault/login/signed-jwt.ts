@@ -6,7 +6,7 @@ export type SigningKey = { readonly publicPem: string; readonly privateKey: KeyO
 /** Makes a key pair. */
 export function makeSigningKey(): SigningKey {
   const { publicKey, privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
-  return { publicPem: publicKey.export({ type: "spki", format: "pem" }).toString(), privateKey };
+  return { publicPem: publicKey.export({ type: "spki", format: "pem" }), privateKey };
 }
 
 /** Signs claims as a JWT that is valid for an hour. */

@@ -38,7 +38,7 @@ const PROTOCOL = "v4.channel.k8s.io";
  * memory, cannot be aborted while they connect, and give the status of a refused WebSocket only as text.
  */
 export function createPodStreams(config: KubeConfig, namespace: string): PodStreams {
-  const prepare = async (pod: string, subresource: string, query: readonly [string, string][]) => {
+  const prepare = async (pod: string, subresource: string, query: [string, string][]) => {
     const options: RequestOptions = {};
     await config.applyToHTTPSOptions(options);
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}/${subresource}?${new URLSearchParams(query).toString()}`;

@@ -126,7 +126,9 @@ class PooledDatabase implements Database {
       max: MAX_CONNECTIONS,
       idleTimeoutMillis: IDLE_MS,
       // oxlint-disable-next-line typescript/no-misused-promises -- the pool waits for it, which its types do not say
-      onConnect: async (client) => void (await client.query(SESSION)),
+      onConnect: async (client) => {
+        await client.query(SESSION);
+      },
     });
     // The pool has already dropped the idle connection, but an error without a listener would end the process.
     pool.on("error", (error) => this.#logger.debug("an idle connection broke", { why: error.message }));

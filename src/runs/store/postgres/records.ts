@@ -17,8 +17,9 @@ export async function openPostgresRecords(database: Database): Promise<RecordSto
   await database.execute({ what: "open the store", again: "once" }, { text: DROP_MIRRORED }).catch(() => undefined);
   return {
     get: getFrom(database, "sealwatch.records"),
-    put: async (key, value) =>
-      void (await database.execute({ what: "store a record", again: "once" }, { text: PUT, values: [key, value] })),
+    put: async (key, value) => {
+      await database.execute({ what: "store a record", again: "once" }, { text: PUT, values: [key, value] });
+    },
     list: async (prefix) =>
       readRecords(await database.execute(READING, { text: LIST, values: [prefix, keysFrom(prefix).end] })),
   };

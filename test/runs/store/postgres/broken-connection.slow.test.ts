@@ -56,7 +56,9 @@ describeWith(["postgresql"], "a connection to PostgreSQL that breaks", () => {
 
   it("recognizes a new run that it has stored, although another replica has taken the lock since", async () => {
     const hold = (await store.timedLock.acquire("start:prod", { at: 0, ttlMs: 0 })) as LockHold;
-    const meanwhile = async () => void (await other.timedLock.acquire("start:prod", { at: 0, ttlMs: 0 }));
+    const meanwhile = async () => {
+      await other.timedLock.acquire("start:prod", { at: 0, ttlMs: 0 });
+    };
     proxy.cut({ ...APPEND, of: "answer", meanwhile });
     await store.runs.append("R2", hold, [said("one")], summary());
     expect(await other.runs.read("R2")).toHaveLength(1);

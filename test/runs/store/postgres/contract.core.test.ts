@@ -35,7 +35,9 @@ describeWith(["postgresql"], "the PostgreSQL store", () => {
       database = await emptyDatabase();
       return await open({ database });
     },
-    async (ms) => void (await server().execute(database, elapsedSql(ms))),
+    async (ms) => {
+      await server().execute(database, elapsedSql(ms));
+    },
   );
   outboxContract(open);
   inboxContract(open);

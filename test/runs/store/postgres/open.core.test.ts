@@ -155,14 +155,17 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
     },
     {
       name: "a role that may not make the schema",
-      make: async (database) => void (await server().execute(database, `ALTER DATABASE ${database} OWNER TO postgres`)),
+      make: async (database) => {
+        await server().execute(database, `ALTER DATABASE ${database} OWNER TO postgres`);
+      },
       reason: "denied",
       says: "this user may not do that (42501); let it own the schema: CREATE SCHEMA sealwatch AUTHORIZATION",
     },
     {
       name: "a schema of another application",
-      make: async (database) =>
-        void (await server().execute(database, "CREATE SCHEMA sealwatch; CREATE TABLE sealwatch.theirs (id INTEGER)")),
+      make: async (database) => {
+        await server().execute(database, "CREATE SCHEMA sealwatch; CREATE TABLE sealwatch.theirs (id INTEGER)");
+      },
       reason: "refused",
       says: "its schema sealwatch belongs to another application; make a database for sealwatch alone",
     },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Chart } from "../../../../src/lib/chart.ts";
 import { renderPng } from "../../../../src/slack/render/chart/render-png.ts";
 import { chartOf, latency, T0, wave } from "../../../lib/chart/charts.ts";
@@ -152,7 +152,7 @@ describe("drawing a PNG", () => {
       }),
     });
     await fc.assert(
-      fc.asyncProperty(chart, async (any) => await sound(any)),
+      fc.property(chart, async (any) => await sound(any)),
       { numRuns: 40 },
     );
   });

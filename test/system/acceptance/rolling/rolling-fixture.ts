@@ -84,8 +84,9 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
   const took: { at: number; end: number; begin: number }[] = [];
   let isEnding = false;
   /** A new replica is ready with its first connection; the second comes some seconds later. */
-  const connected = async (count: number): Promise<void> =>
-    void (await waitFor(`${count} connections`, async () => (slack.connections() >= count ? true : undefined)));
+  const connected = async (count: number): Promise<void> => {
+    await waitFor(`${count} connections`, async () => (slack.connections() >= count ? true : undefined));
+  };
   return {
     begin: async (): Promise<void> => {
       living.push(...(await Promise.all([start(), start()])));
@@ -109,6 +110,8 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
     took,
     isEnding: () => isEnding,
     output: () => [...exited, ...living].map((replica) => replica.output()).join("\n"),
-    end: async () => void (await Promise.all(living.map(async ({ kill }) => await kill("SIGKILL")))),
+    end: async () => {
+      await Promise.all(living.map(async ({ kill }) => await kill("SIGKILL")));
+    },
   };
 }

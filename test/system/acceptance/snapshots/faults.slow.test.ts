@@ -3,7 +3,7 @@ import { readdir } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { ListMultipartUploadsCommand } from "@aws-sdk/client-s3";
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from "@jest/globals";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { BackupStorage } from "../../../../src/backup/destination-client.ts";
 import { findFreePorts } from "../../../../src/demo/openbao/free-ports.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
@@ -70,7 +70,9 @@ describe("snapshots under faults", () => {
       await fill(fixture.cluster, 20);
     });
     afterEach(() => void (fixture.gate.beforePiece = undefined));
-    afterAll(async () => void (await Promise.all([fixture[Symbol.asyncDispose](), moto[Symbol.asyncDispose]()])));
+    afterAll(async () => {
+      await Promise.all([fixture[Symbol.asyncDispose](), moto[Symbol.asyncDispose]()]);
+    });
 
     const newBucket = async (): Promise<string> => {
       await moto.createBucket(`backups-${++buckets}`);
@@ -82,7 +84,7 @@ describe("snapshots under faults", () => {
     it("is there once and whole after kill -9 at random bytes of its way into a directory", async () => {
       const disk = await fixture.directory();
       const storage = fixture.storageOf(disk);
-      for (const bytes of fc.sample(fc.noBias(fc.integer({ min: 0, max: 19 * MIB })), 3)) {
+      for (const bytes of await fc.sample(fc.noBias(fc.integer({ min: 0, max: 19 * MIB })), 3)) {
         const before = await keysIn(storage);
         const holding = holdAfter(fixture, bytes);
         await using served = await fixture.serve([taking(disk, ONCE)]);

@@ -124,7 +124,9 @@ async function serveGate(node: string, address: string, gate: Gate): Promise<Fau
     if (request.url?.endsWith("/raft/snapshot") !== true) return relay(address, request, response);
     gate.asked.push(node);
     gate.mostOpen = Math.max(gate.mostOpen, ++gate.open);
-    response.on("close", () => void gate.open--);
+    response.on("close", () => {
+      gate.open--;
+    });
     void Promise.resolve(gate.beforeRequest?.()).then(() =>
       relay(address, request, response, async (passed) => await gate.beforePiece?.(passed)),
     );

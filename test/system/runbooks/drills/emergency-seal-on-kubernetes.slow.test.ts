@@ -138,7 +138,9 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
       "rounds[0].scale_again": byTwo,
       "rounds[1].guard": fixedBy(async () => await patchSet(fixture, { replicas: 3 })),
       "rounds[1].scale_again": inSequence(
-        async ({ loaded }) => void (await reject(fixture, loaded, "bob", "we do it by hand")),
+        async ({ loaded }) => {
+          await reject(fixture, loaded, "bob", "we do it by hand");
+        },
         skippedBy("alice", "we do it by hand"),
       ),
       "rounds[1].stop_again": async (moment) => {

@@ -148,7 +148,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
       const disabled = await runDrill(fixture, COMMAND, {
         ...questions,
         how: answeredBy("alice", "disable"),
-        disable: async () => void (await cluster.call(active, "DELETE", "sys/auth/userpass")),
+        disable: async () => {
+          await cluster.call(active, "DELETE", "sys/auth/userpass");
+        },
       });
       expect(disabled.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       await intruder.getsNothing();

@@ -113,11 +113,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
       const renewed = await runDrill(fixture, COMMAND, {
         ...FOR_METRICS,
         ...NEW_TOKEN,
-        replace: async ({ loaded: { run } }) =>
-          void (await drill.run(
+        replace: async ({ loaded: { run } }) => {
+          await drill.run(
             /(?:vault|bao) token renew [^\\]+/u.exec(JSON.stringify(run.status === "open" && run.phase))?.[0] ??
               "false",
-          )),
+          );
+        },
       });
       await write(fixture.cluster, "auth/token/revoke", { token: old });
       const carried = await runDrill(fixture, COMMAND, {
@@ -186,8 +187,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
         return response.statusCode === 403 || undefined;
       });
       const carried = await runDrill(fixture, COMMAND, {
-        login: async (moment) =>
-          void (await run(commandsOf(moment).join(" && ").replace("ROLE_ID", roleId).replaceAll("ROLE", "sealwatch"))),
+        login: async (moment) => {
+          await run(commandsOf(moment).join(" && ").replace("ROLE_ID", roleId).replaceAll("ROLE", "sealwatch"));
+        },
       });
 
       expect(textOf(carried.ended, "own")).toContain("login fails");
@@ -222,7 +224,9 @@ async function startWithFile(product: ServerProduct) {
     await writeFile(file, Created.parse(await write(cluster, "auth/token/create", options)).auth.client_token);
     return await keep(file);
   };
-  const runsAll: StepHandler = async (moment) => void (await run(commandsOf(moment).join(" && ")));
+  const runsAll: StepHandler = async (moment) => {
+    await run(commandsOf(moment).join(" && "));
+  };
   return {
     fixture,
     file,

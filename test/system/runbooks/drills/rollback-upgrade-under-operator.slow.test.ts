@@ -49,7 +49,9 @@ describeOnBoth(NEEDS, "rollback-upgrade under an operator", (product) => {
         "standbys.remove": approvedBy("bob", "carol"),
         "standbys.delete": approvedBy("bob", "carol"),
         "standbys.restart": inSequence(
-          async ({ loaded }) => void (await reject(fixture, loaded, "bob", "we do it by hand")),
+          async ({ loaded }) => {
+            await reject(fixture, loaded, "bob", "we do it by hand");
+          },
           skippedBy("alice", "we do it by hand"),
         ),
         "standbys.replace_pod": printed,

@@ -102,7 +102,9 @@ export function answeredBy(person: PersonName, value: string): StepHandler {
 
 /** Somebody repairs something outside, and the run detects it by itself. */
 export function fixedBy(action: (fixture: DrillFixture) => Promise<unknown>): StepHandler {
-  return async ({ fixture }) => void (await action(fixture));
+  return async ({ fixture }) => {
+    await action(fixture);
+  };
 }
 
 /** A person retries a failed step. */
@@ -112,17 +114,23 @@ export function retriedBy(person: PersonName): StepHandler {
 
 /** A person skips the step. */
 export function skippedBy(person: PersonName, reason: string): StepHandler {
-  return async ({ fixture, loaded }) => void (await giveUp(fixture, loaded, person, { what: "skip", reason }));
+  return async ({ fixture, loaded }) => {
+    await giveUp(fixture, loaded, person, { what: "skip", reason });
+  };
 }
 
 /** A person aborts the run. */
 export function abortedBy(person: PersonName, reason: string): StepHandler {
-  return async ({ fixture, loaded }) => void (await giveUp(fixture, loaded, person, { what: "abort", reason }));
+  return async ({ fixture, loaded }) => {
+    await giveUp(fixture, loaded, person, { what: "abort", reason });
+  };
 }
 
 /** A person confirms that a call of unknown outcome took effect, and says how they know. */
 export function markedDoneBy(person: PersonName, reason: string): StepHandler {
-  return async ({ fixture, loaded }) => void (await giveUp(fixture, loaded, person, { what: "markDone", reason }));
+  return async ({ fixture, loaded }) => {
+    await giveUp(fixture, loaded, person, { what: "markDone", reason });
+  };
 }
 
 /** Uses the next handler each time that the run waits at the step again. */

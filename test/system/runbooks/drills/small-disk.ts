@@ -35,8 +35,12 @@ export async function mountSmallDisk(path: string, mebibytes: number, wanted: Ty
       const used = blocks - bfree;
       await appendFile(file, Buffer.alloc(Math.round((used + bavail) * share - used) * bsize, "x"));
     },
-    grow: async () => void (await run("mount", ["-o", `remount,size=${8 * mebibytes}m`, path])),
-    [Symbol.asyncDispose]: async () => void (await run("umount", ["-l", path])),
+    grow: async () => {
+      await run("mount", ["-o", `remount,size=${8 * mebibytes}m`, path]);
+    },
+    [Symbol.asyncDispose]: async () => {
+      await run("umount", ["-l", path]);
+    },
   };
 }
 

@@ -73,7 +73,10 @@ async function answerQuestion(session: Session, screen: Screen): Promise<void> {
   await session.runCommands(screen);
   await session.faults.powerOffBroken(nodesIn(session, POWER_OFF.exec(screen.text)?.[0] ?? ""));
   const answer = await answerTo(session, screen);
-  if (typeof answer !== "string") return void (await session.phone.press(screen, findLabel(screen, answer)));
+  if (typeof answer !== "string") {
+    await session.phone.press(screen, findLabel(screen, answer));
+    return;
+  }
   const form = await session.phone.press(screen, findLabel(screen, /^(?:Continue|Answer)…/u), { type: () => answer });
   if (form === undefined) return;
   session.transcript.add(LOSS.test(form) ? "CONFIRMED a loss of writes" : "that form named no loss of writes");
@@ -84,7 +87,10 @@ async function answerQuestion(session: Session, screen: Screen): Promise<void> {
 
 async function decideOnLoss(session: Session, screen: Screen): Promise<void> {
   await session.runCommands(screen);
-  if (!(await canComeBack(session, screen))) return void (await session.phone.press(screen, "It is gone for good"));
+  if (!(await canComeBack(session, screen))) {
+    await session.phone.press(screen, "It is gone for good");
+    return;
+  }
   const hasRepaired = await followText(session, screen);
   await waitOrSkip(session, screen, PATIENCE_MS[hasRepaired ? "repaired" : "failed"]);
 }
@@ -92,7 +98,10 @@ async function decideOnLoss(session: Session, screen: Screen): Promise<void> {
 async function doTask(session: Session, screen: Screen): Promise<void> {
   const { phone, faults } = session;
   const done = screen.buttons.find(({ isPrimary, label }) => isPrimary || label === "It works")?.label;
-  if (done !== undefined && ABOUT_THE_ATTACKER.test(screen.title)) return void (await phone.press(screen, done));
+  if (done !== undefined && ABOUT_THE_ATTACKER.test(screen.title)) {
+    await phone.press(screen, done);
+    return;
+  }
   if (done === "It is fixed") return await fixCause(session, screen);
   const named = hostsOf(session, screen);
   const isChange = screen.commands.some((command) => CHANGES_A_NODE.test(command)) || REPAIR_KMS.test(screen.title);
