@@ -10,7 +10,7 @@ import { cachedCatalog, type RunbookSettings } from "./catalog-cache.ts";
 import { shippedCache } from "./shipped-cache.ts";
 
 const CHILD_PROGRAM = fileURLToPath(programFile("app/runbooks-process.ts"));
-const CHILD_FLAGS = ["--max-semi-space-size=2", "--disable-warning=ExperimentalWarning"];
+const CHILD_FLAGS = ["--max-semi-space-size=2"];
 const CHILD_TIMEOUT_MS = 60_000;
 
 /** Loads the runbooks for a running server. Validates them only if a file or a setting that they depend on has changed. */

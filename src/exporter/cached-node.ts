@@ -53,10 +53,8 @@ export function createCachedNode(
   const once = async <T>({ response: schema, ...request }: Endpoint<T>, read: () => Promise<T>, call?: CallOptions) => {
     // Two endpoints may have the same path and parse the response differently.
     const key = JSON.stringify(request);
-    const responses = reads.get(key) ?? new Map<unknown, Promise<unknown>>();
-    const response = responses.get(schema) ?? readCached(request, read, call);
-    reads.set(key, responses.set(schema, response));
-    return (await response) as T;
+    const responses = reads.getOrInsert(key, new Map());
+    return (await responses.getOrInsertComputed(schema, () => readCached(request, read, call))) as T;
   };
   return {
     ...node,

@@ -40,9 +40,8 @@ const ORDER: readonly Capability[] = ["create", "read", "update", "delete", "lis
 export function mergePolicy(rules: Iterable<PolicyRule>): PolicyRule[] {
   const byPath = new Map<string, Set<Capability>>();
   for (const rule of rules) {
-    const held = byPath.get(rule.path) ?? new Set<Capability>();
+    const held = byPath.getOrInsert(rule.path, new Set());
     for (const capability of rule.capabilities) held.add(capability);
-    byPath.set(rule.path, held);
   }
   return [...byPath]
     .sort(([left], [right]) => (left < right ? -1 : 1)) // not localeCompare: a policy is the same text in every locale

@@ -161,8 +161,7 @@ function beforeAndNow(run: AnyRun, step: StepRecord, marks: Chart["marks"]): rea
   );
   const lines = new Map<string, (readonly [Timestamp, number])[]>();
   for (const { id, endedAt } of alike.toSorted((left, right) => (left.endedAt ?? 0) - (right.endedAt ?? 0)))
-    for (const [line, value] of countAt(run, id, counted))
-      lines.set(line, [...(lines.get(line) ?? []), [endedAt ?? 0, value]]);
+    for (const [line, value] of countAt(run, id, counted)) lines.getOrInsert(line, []).push([endedAt ?? 0, value]);
   const series = [...lines].map(([line, points]): ChartSeries => ({ name: line, points }));
   const compared = series.filter(({ points }) => points.length > 1);
   const lineNames = new Set(countAt(run, step.id, counted).map(([line]) => line));

@@ -38,7 +38,7 @@ export function compilePaths(patterns: readonly string[]): RegExp | undefined {
   if (patterns.length === 0) return undefined;
   const sources = patterns.map((pattern) => {
     const segments = pattern.replace(/\*$/u, "").split("/");
-    const escaped = segments.map((each) => (each === "+" ? "[^/]+" : each.replaceAll(/[$()*+.?[\\\]^{|}]/gu, "\\$&")));
+    const escaped = segments.map((each) => (each === "+" ? "[^/]+" : RegExp.escape(each)));
     return escaped.join("/(?:data/)?") + (/[*/]$/u.test(pattern) ? "" : "/?$");
   });
   return new RegExp(`^(?:${sources.join("|")})`, "u");

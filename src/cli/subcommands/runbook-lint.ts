@@ -77,7 +77,7 @@ async function groupByDirectory(paths: readonly string[]): Promise<readonly Lint
     );
     const directory = dirname(path);
     if (isDirectory) targets.push({ directory: path, only: undefined });
-    else files.set(directory, [...(files.get(directory) ?? []), basename(path)]);
+    else files.getOrInsert(directory, []).push(basename(path));
   }
   return [...targets, ...[...files].map(([directory, only]) => ({ directory, only }))];
 }

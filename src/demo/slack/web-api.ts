@@ -40,7 +40,7 @@ export function createFaults(): Faults {
   const waiting = new Map<string, Fault[]>();
   return {
     failNext: (method, fault) => {
-      waiting.set(method, [...(waiting.get(method) ?? []), fault]);
+      waiting.getOrInsert(method, []).push(fault);
     },
     take: (method) => waiting.get(method)?.shift(),
   };

@@ -16,8 +16,7 @@ export function createEvidenceReader(): EvidenceReader {
   const all = new Map<string, Lookups>();
   return async (reads, audit, context) => {
     const { cluster, clock, auditDevice } = reads;
-    const lookups = all.get(cluster.name) ?? new Lookups(clock);
-    all.set(cluster.name, lookups);
+    const lookups = all.getOrInsertComputed(cluster.name, () => new Lookups(clock));
     const open = (timeoutMs: number, ...signals: readonly AbortSignal[]): ReadEndpoint => {
       let signal: AbortSignal | undefined;
       return async (endpoint) => {

@@ -161,10 +161,7 @@ function createRedactors(
     echoes.reduce((rest, echo) => rest.replaceAll(echo, "<redacted>"), text);
   // A tenant may be called "1", so a fixed value counts only as a whole word.
   const hideValue = (text: string, value: string): string =>
-    text.replaceAll(
-      new RegExp(`(?<!\\w)${value.replaceAll(/[$()*+.?[\\\]^{|}]/gu, "\\$&")}(?!\\w)`, "gu"),
-      "<redacted>",
-    );
+    text.replaceAll(new RegExp(`(?<!\\w)${RegExp.escape(value)}(?!\\w)`, "gu"), "<redacted>");
   return {
     hideSecrets,
     quote: (message) => {

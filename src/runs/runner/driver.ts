@@ -194,8 +194,7 @@ class DriverState {
   }
 
   #begin(run: OpenRun): void {
-    const running = this.#running.get(run.id) ?? new Map<string, RunningEffect>();
-    this.#running.set(run.id, running);
+    const running = this.#running.getOrInsert(run.id, new Map());
     const wanted = effects(run);
     for (const [key, each] of running) {
       if (!each.isCall && !wanted.some((effect) => effect.key === key)) {

@@ -1,5 +1,4 @@
 import { hostname } from "node:os";
-import { isNativeError } from "node:util/types";
 import type { Timestamp } from "../../lib/clock.ts";
 
 /** An instance without a heartbeat for this long is dead. */
@@ -32,6 +31,6 @@ function processExists(pid: number): boolean {
     return process.kill(pid, 0);
   } catch (error) {
     // Only ESRCH proves that it is gone; EPERM means that it belongs to another user.
-    return !(isNativeError(error) && "code" in error && error.code === "ESRCH");
+    return !(Error.isError(error) && "code" in error && error.code === "ESRCH");
   }
 }

@@ -215,8 +215,7 @@ const RECENT_RUNS = 200;
 export function createRunGroups(runs: Pick<RunService, "list">): RunGroups {
   const groups = new Map<string, Set<string>>();
   let read: Promise<void> | undefined;
-  const note = (runId: string, group: string): void =>
-    void groups.set(group, (groups.get(group) ?? new Set()).add(runId));
+  const note = (runId: string, group: string): void => void groups.getOrInsert(group, new Set()).add(runId);
   const readPast = async (): Promise<void> => {
     const recent = await runs.list({ limit: RECENT_RUNS });
     const open = await runs.list({ open: true, limit: OPEN_RUNS });

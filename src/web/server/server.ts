@@ -2,7 +2,6 @@ import { once } from "node:events";
 import type { Server } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { Server as TlsServer } from "node:tls";
-import { isNativeError } from "node:util/types";
 import { unescape } from "node:querystring";
 import express, { type Express, type Router } from "express";
 import type { ErrorRequestHandler, Request, RequestHandler, Response } from "express";
@@ -167,7 +166,7 @@ function clientErrorStatus(error: unknown): number | undefined {
 }
 
 function cannotListen(listen: string, error: unknown): FailureError {
-  const code = isNativeError(error) && "code" in error ? String(error.code) : "unknown";
+  const code = Error.isError(error) && "code" in error ? String(error.code) : "unknown";
   const advice =
     code === "EADDRINUSE" ? "stop the program that is using the port" : "check the address and the permissions";
   const message = `cannot listen on ${listen}: ${code}; ${advice}, or set "listen" in the configuration`;

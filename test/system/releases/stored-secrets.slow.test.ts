@@ -2,6 +2,7 @@
 import { execFile } from "node:child_process";
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
@@ -9,7 +10,6 @@ import { systemClock } from "../../../src/app/system.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { DatabaseSync } from "../../../src/runs/store/sqlite/database.ts";
 import { serveProcess } from "../../support/program/serve-process.ts";
 import { call } from "../../cli/captured-io.ts";
 import { allow, auditLogOf } from "../outages/client-environment.ts";

@@ -1,8 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { errorCode, refusal } from "../../../lib/failure.ts";
-import { attempt, DatabaseSync, hasTable, transact, type Database } from "./database.ts";
+import { attempt, hasTable, transact, type Database } from "./database.ts";
 
 /** A file that gets its name only when it is complete. Disposing it before that removes it. */
 export type PendingFile = Disposable & { readonly path: string; readonly publish: () => void };

@@ -1,8 +1,9 @@
 import { chownSync, existsSync, renameSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { refusal, toFailure } from "../../../lib/failure.ts";
 import { copyDatabase, freeName, type PendingFile } from "./backup-file.ts";
-import { attempt, DatabaseSync, hasTable, openReadOnly } from "./database.ts";
+import { attempt, hasTable, openReadOnly } from "./database.ts";
 import { migrate, refuseDamaged, refuseIncompatible } from "./migrate.ts";
 
 /** Copies a store that may be in use, in the schema that it has. Throws `FailureError`. */

@@ -1,5 +1,5 @@
+import { DatabaseSync } from "node:sqlite";
 import { parentPort, workerData } from "node:worker_threads";
-import { DatabaseSync } from "./database.ts";
 
 /* The thread of check-file.ts: reads every page of a file and posts SQLite's verdict, `ok` if nothing is wrong. */
 const sqlite = new DatabaseSync(workerData as string, { readOnly: true });

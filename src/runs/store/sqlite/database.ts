@@ -1,38 +1,21 @@
 import { existsSync } from "node:fs";
-import type { DatabaseSync as Connection } from "node:sqlite";
+import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
-import { isNativeError } from "node:util/types";
 import { FailureError, type FailureReason } from "../../../lib/failure.ts";
 
-/** `node:sqlite` without its "experimental" warning in Node 22 and 24, on which users cannot act. */
-export const { DatabaseSync } = withoutItsWarning(() => process.getBuiltinModule("node:sqlite"));
-
-function withoutItsWarning<T>(load: () => T): T {
-  const emitWarning = process.emitWarning.bind(process);
-  process.emitWarning = (warning: string | Error, ...rest: unknown[]) => {
-    if (!String(warning).startsWith("SQLite is an experimental feature"))
-      Reflect.apply(emitWarning, undefined, [warning, ...rest]);
-  };
-  try {
-    return load();
-  } finally {
-    process.emitWarning = emitWarning;
-  }
-}
-
 /** `path` is for error messages. */
-export type Database = { readonly path: string; readonly sqlite: Connection };
+export type Database = { readonly path: string; readonly sqlite: DatabaseSync };
 
 /** Writers do not block readers; this covers the moments in which the file is being opened or restored. */
 const READ_BUSY_TIMEOUT_MS = 200;
 
 /** Without a running server, even a reader would create the -wal and -shm files, unless it opens the file as immutable. */
-export function openReadOnly(path: string): Connection {
+export function openReadOnly(path: string): DatabaseSync {
   const location = existsSync(`${path}-wal`) ? path : `${pathToFileURL(path).href}?immutable=1`;
   return new DatabaseSync(location, { readOnly: true, timeout: READ_BUSY_TIMEOUT_MS });
 }
 
-export function hasTable(sqlite: Connection, name: string): boolean {
+export function hasTable(sqlite: DatabaseSync, name: string): boolean {
   return sqlite.prepare("SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?").get(name) !== undefined;
 }
 
@@ -69,7 +52,7 @@ export function attempt<T>(what: string, path: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    if (!isNativeError(error) || !("errcode" in error) || typeof error.errcode !== "number") throw error;
+    if (!Error.isError(error) || !("errcode" in error) || typeof error.errcode !== "number") throw error;
     const primary = error.errcode & 0xff;
     const { reason, why, advice } = EXPLANATIONS.get(primary) ?? {
       reason: "server-error" as const,

@@ -1,10 +1,11 @@
+import { DatabaseSync } from "node:sqlite";
 import { z } from "zod";
 import { FailureError } from "../../../lib/failure.ts";
 import { programFile } from "../../../lib/package/files.ts";
 import { readMigrations, type Migration } from "../read-migrations.ts";
 import { alertGroupId } from "../rows.ts";
 import { cannotOpen } from "../store.ts";
-import { DatabaseSync, transact, type Database } from "./database.ts";
+import { transact, type Database } from "./database.ts";
 
 /** "SEAL" in ASCII: distinguishes our files from other SQLite databases. */
 const APPLICATION_ID = 0x5345414c;

@@ -1,4 +1,5 @@
 import { closeSync, openSync, rmSync } from "node:fs";
+import { DatabaseSync } from "node:sqlite";
 import { z } from "zod";
 import { silentLogger, type Logger } from "../../../lib/logger.ts";
 import type { RunStore } from "../../runner/ports.ts";
@@ -6,7 +7,7 @@ import { thisMachine, type Machine } from "../holder.ts";
 import { createNotifier, RESTORED, type LocalStore } from "../store.ts";
 import { createPendingFile, copyDatabase, freeName, takeBackupMark } from "./backup-file.ts";
 import { createSqliteDiagnoses, createSqliteIdentities } from "./clusters.ts";
-import { attempt, DatabaseSync, type Database } from "./database.ts";
+import { attempt, type Database } from "./database.ts";
 import { createSqliteHolders, createSqliteLocks, createSqliteTimedLock } from "./locks.ts";
 import { latestSchema, migrate } from "./migrate.ts";
 import { createSqliteAlerts, createSqliteInbox, createSqliteMessages, createSqliteOutbox } from "./notifications.ts";

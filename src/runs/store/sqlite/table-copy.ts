@@ -1,6 +1,7 @@
+import { DatabaseSync } from "node:sqlite";
 import { parseJson } from "../../../lib/json.ts";
 import { alertGroupId, type Row, type RowPage } from "../rows.ts";
-import { DatabaseSync, transact } from "./database.ts";
+import { transact } from "./database.ts";
 import { migrate, sqliteMigrations } from "./migrate.ts";
 
 /** Makes an empty file a store of this schema, with the rows of another database. Columns that it lacks are dropped. */

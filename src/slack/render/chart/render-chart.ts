@@ -9,7 +9,7 @@ import { redact } from "../../../lib/secret.ts";
 
 /** Drawing takes less than a second, or a few on a busy machine. */
 const TIMEOUT_MS = 30_000;
-const FLAGS = ["--max-old-space-size=128", "--max-semi-space-size=2", "--disable-warning=ExperimentalWarning"];
+const FLAGS = ["--max-old-space-size=128", "--max-semi-space-size=2"];
 const PROGRAM = fileURLToPath(programFile("slack/render/chart/render-process.ts"));
 
 /** For tests. */

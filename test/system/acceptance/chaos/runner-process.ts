@@ -15,7 +15,7 @@ export type RunnerProcess = {
 /** Starts a process; `args` are those of chaos-runner.ts. */
 export function startRunner(args: readonly string[]): RunnerProcess {
   const script = new URL("chaos-runner.ts", import.meta.url).pathname;
-  const child = spawn(process.execPath, ["--disable-warning=ExperimentalWarning", script, ...args], {
+  const child = spawn(process.execPath, [script, ...args], {
     stdio: ["ignore", "pipe", "ignore"],
     // A thousand processes start: what was compiled once is not compiled again.
     env: { PATH: process.env["PATH"], NODE_COMPILE_CACHE: join(tmpdir(), "sealwatch-chaos-cache") },
