@@ -125,6 +125,9 @@ async function* readable(chunks: AsyncGenerator<Buffer>, file: string): AsyncGen
     else yield* asUtf8(joined(first, rest), encoding);
   } catch (error) {
     throw failureOf(file, error);
+  } finally {
+    // Closes the file. Not awaited: it queues behind a read of standard input that may never end.
+    chunks.return(undefined).catch(() => {});
   }
 }
 
@@ -168,13 +171,8 @@ async function* joined(first: Buffer, rest: AsyncGenerator<Buffer>): AsyncGenera
  * it.
  */
 async function* unpacked(chunks: AsyncGenerator<Buffer>): AsyncGenerator<Buffer> {
-  try {
-    let first = await skipNuls(Buffer.alloc(0), chunks);
-    while (first !== undefined) first = await skipNuls(yield* unpackedUpToNul(first, chunks), chunks);
-  } finally {
-    // Not awaited: it queues behind a read of standard input that may never end.
-    chunks.return(undefined).catch(() => {});
-  }
+  let first = await skipNuls(Buffer.alloc(0), chunks);
+  while (first !== undefined) first = await skipNuls(yield* unpackedUpToNul(first, chunks), chunks);
 }
 
 /** Skips NUL bytes, and returns the rest of the chunk from the next other byte on; undefined if there is none. */

@@ -3,6 +3,7 @@ import { describe, expect, it } from "@jest/globals";
 import * as fc from "fast-check";
 import { openLog, STDIN } from "../../src/audit-log/open-log.ts";
 import { searchLogs, type LogSearchResult } from "../../src/audit-log/search-log.ts";
+import { waitFor } from "../../src/demo/wait-for.ts";
 import { settle } from "../support/contracts/action.contract.ts";
 import { cri, dockerJournal, dockerJson, fileOf, fluentBit, journal, PART_BYTES } from "./ship-log.ts";
 
@@ -199,5 +200,30 @@ describe("a file that is not read", () => {
       reason: "invalid-answer",
       message: expect.stringContaining(says),
     });
+  });
+});
+
+describe("a log that is not read to its end", () => {
+  // Node ends the process when it collects an open file.
+  it.each([
+    { name: "an unsupported format", first: Buffer.from("BZh91AY&SY".padEnd(300)) },
+    { name: "corrupt gzip", first: Buffer.from("1f8b".padEnd(600, "f"), "hex") },
+    { name: "a reader that stops at the first chunk", first: Buffer.from(lineOf("a", LONG)) },
+  ])("is closed after $name", async ({ first }) => {
+    let isClosed: true | undefined;
+    const stdin = (async function* (): AsyncGenerator<Buffer> {
+      try {
+        for (;;) yield await Promise.resolve(first);
+      } finally {
+        isClosed = true;
+      }
+    })();
+    const { content } = await openLog(STDIN, { stdin, signal: new AbortController().signal });
+
+    const reader = content[Symbol.asyncIterator]();
+    await settle(reader.next());
+    await reader.return?.();
+
+    expect(await waitFor("the log to be closed", async () => await Promise.resolve(isClosed))).toBe(true);
   });
 });
