@@ -197,7 +197,9 @@ const lost: readonly Fault[] = [
   },
   {
     name: "speaks no HTTP",
-    start: async () => await serveRaw((socket) => void socket.end("SSH-2.0-OpenSSH_9.2\r\n")),
+    // The greeting follows the request, as it does across a network. Node drops a connection on which it comes first.
+    start: async () =>
+      await serveRaw((socket) => void socket.once("data", () => socket.end("SSH-2.0-OpenSSH_9.2\r\n"))),
     says: `it does not answer in HTTP; ${NETWORK}`,
   },
   {

@@ -36,6 +36,6 @@ describe("the audit of a release", () => {
   });
 
   it("fails for an advisory of a package that only a bundled one brings", async () => {
-    expect(await audit("jsonpath-plus")).toMatchObject({ code: 1, stdout: expect.stringContaining("planted") });
+    expect(await audit("rfc4648")).toMatchObject({ code: 1, stdout: expect.stringContaining("planted") });
   });
 });
