@@ -179,7 +179,10 @@ function lastServed(
   return at - (last.servedAt ?? 0) < LATER_PAUSE_MS ? last.servedAt : undefined;
 }
 
-/** The writes of a single takeover can fall into several polls, so only growth that has lasted shows repeated failures. */
+/**
+ * Whether the index grew recently. The longer pause is allowed only after growth that has lasted, because a short burst
+ * may be the writes of a single takeover.
+ */
 function isStillGrowing({ grewAt, growsSince = grewAt }: LeaderlessState, at: Timestamp): boolean {
   return at - grewAt < (grewAt - growsSince < PAUSE_MS ? PAUSE_MS : LATER_PAUSE_MS);
 }
