@@ -159,7 +159,6 @@ export async function startDemoOpenBao(
     seal: { type: "shamir", shares: SHARES, threshold: THRESHOLD },
     clusterName: CLUSTER,
     links: true,
-    multiplier: 1,
   });
   return {
     what: `a real cluster of three nodes (${binary})`,
