@@ -6,14 +6,16 @@ groups:
         # 1000 is autopilot's max_trailing_logs. The lag alone proves nothing: autopilot knows a follower's index from
         # up to 5 s ago, so above 200 writes a second all seem to lag. sealwatch_raft_peer_healthy corrects that by the
         # node's own index, which only a configured node reports. So a threshold below autopilot's changes nothing.
-        # A node that the leader does not hear, or that gets no data at all, has an alert that says so.
+        # A node that the leader does not hear, or that gets no data at all, has an alert that says so. A stall counts
+        # only once its alert fires, because the index of a follower on a slow disk stands still between two batches.
         expr: |
           min by (vault_cluster, vault_node) (sealwatch_raft_peer_index_lag{vault_node!=""})
             > 1000 # threshold followerLagEntries: Entries of raft's log that a follower is behind the leader.
             and max by (vault_cluster, vault_node) (sealwatch_raft_peer_healthy) == 0
             and min by (vault_cluster, vault_node) (sealwatch_raft_peer_last_contact_seconds) < 30
             unless on (vault_cluster, vault_node)
-              sealwatch_problem{problem=~"cut-off-standby|misplaced-member|missing-key|stalled-standby"}
+              sealwatch_problem{problem=~"cut-off-standby|misplaced-member|missing-key"}
+            unless on (vault_cluster, vault_node) ALERTS{alertname="VaultStandbyStalled", alertstate="firing"}
         for: 10m
         labels:
           severity: warning

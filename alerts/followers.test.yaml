@@ -1,4 +1,4 @@
-rule_files: [followers.rules.yaml]
+rule_files: [problems.rules.yaml, followers.rules.yaml]
 evaluation_interval: 1m
 
 tests:
@@ -88,6 +88,24 @@ tests:
         values: "1x30"
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS{alertname="VaultFollowerLagging",alertstate="firing"}[30m])', eval_time: 30m }
+
+  - name: "fires: a follower on a slow disk, whose index stands still for a moment again and again"
+    interval: 1m
+    input_series:
+      - series: 'sealwatch_raft_peer_index_lag{vault_cluster="prod",raft_node_id="c",vault_node="vault-2"}'
+        values: "5000x15"
+      - series: 'sealwatch_raft_peer_healthy{vault_cluster="prod",raft_node_id="c",vault_node="vault-2"}'
+        values: "0x15"
+      - series: 'sealwatch_raft_peer_last_contact_seconds{vault_cluster="prod",raft_node_id="c",vault_node="vault-2"}'
+        values: "2x15"
+      - series: 'sealwatch_problem{vault_cluster="prod",problem="stalled-standby",vault_node="vault-2"}'
+        values: "_ _ _ 1 stale _ _ 1 stale _ _ 1 stale _ _ 1"
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[15m])
+        eval_time: 15m
+        exp_samples:
+          - labels: '{alertname="VaultFollowerLagging",alertstate="firing",runbook="lost-peer",severity="warning",vault_cluster="prod",vault_node="vault-2"}'
+            value: 6
 
   - name: "fires: a new member gets no vote, and is named by its id when it is no configured node"
     interval: 1m

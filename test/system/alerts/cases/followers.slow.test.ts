@@ -14,6 +14,7 @@ const AUTOPILOT = "sys/storage/raft/autopilot/configuration";
 const LAGGING: AlertTestCase = {
   alert: "VaultFollowerLagging",
   how: "A standby that missed 2500 writes comes back with a disk that takes a second for each sync, and clients write on",
+  brieflyTrue: "VaultStandbyStalled",
   watchesItself: true,
   provoke: async ({ cluster, hold, watch }) => {
     await waitUntilSettled(cluster);

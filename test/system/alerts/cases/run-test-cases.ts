@@ -3,7 +3,7 @@ import type { ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
 import { PRODUCTS } from "../../../support/real.ts";
 import { startIncidentFixture, type IncidentFixture } from "../../outages/incident-fixture.ts";
 import { PATIENCE_MS, seeCard, seeFiring, seePaged, seeQuiet, seeResolved } from "./alert-steps.ts";
-import { spedUp } from "./sped-up.ts";
+import { shippedWait, spedUp } from "./sped-up.ts";
 import type { MakeSetup, AlertTestCase, Setup } from "./test-case.ts";
 
 /** The time allowed on a busy machine for everything in a test except the alert's firing and resolving. */
@@ -61,8 +61,12 @@ async function startFixture(product: ServerProduct, setup: Setup | MakeSetup): P
 }
 
 async function play(fixture: IncidentFixture, testCase: AlertTestCase): Promise<void> {
-  const { alert, thresholds = {}, for: wait, inputs } = testCase;
-  await fixture.tune(spedUp({ thresholds, alerts: wait === undefined ? {} : { [alert]: { for: wait } } }));
+  const { alert, thresholds = {}, for: wait, brieflyTrue, inputs } = testCase;
+  const alerts = {
+    ...(wait !== undefined && { [alert]: { for: wait } }),
+    ...(brieflyTrue !== undefined && { [brieflyTrue]: shippedWait(brieflyTrue) }),
+  };
+  await fixture.tune(spedUp({ thresholds, alerts }));
   const watch = async (): Promise<IncidentFixture["prometheus"]> => {
     await seeQuiet(fixture, testCase);
     return fixture.prometheus;

@@ -23,6 +23,8 @@ export type AlertTestCase = {
   readonly thresholds?: Readonly<Record<string, number>>;
   /** Replaces a `for` of an hour or more, which would still be too long when sped up. */
   readonly for?: string;
+  /** An alert whose condition holds for moments during this incident. It waits as long as it does for users. */
+  readonly brieflyTrue?: string;
   /** What a person types into the card's form, where the alert's labels do not fill all inputs. Default: the node. */
   readonly inputs?: Readonly<Record<string, string>>;
   /** How long firing, and then resolving, may take. Default five minutes. */
