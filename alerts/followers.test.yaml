@@ -1,4 +1,4 @@
-rule_files: [problems.rules.yaml, followers.rules.yaml]
+rule_files: [followers.rules.yaml]
 evaluation_interval: 1m
 
 tests:
@@ -86,6 +86,8 @@ tests:
         values: "2x30"
       - series: 'sealwatch_problem{vault_cluster="prod",problem="stalled-standby",vault_node="vault-2"}'
         values: "1x30"
+      - series: 'ALERTS{alertname="VaultStandbyStalled",alertstate="firing",vault_cluster="prod",vault_node="vault-2"}'
+        values: "_x5 1x25"
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS{alertname="VaultFollowerLagging",alertstate="firing"}[30m])', eval_time: 30m }
 
