@@ -28,6 +28,12 @@ const CASES = {
   billing: newCaNotTrusted,
 };
 
+/**
+ * A terminal that is short of time skips the records since the server's last summary. It may then know of only one
+ * failure, and speak of it in the past tense until that summary has caught up.
+ */
+const IS_ONGOING = /^(?!.*could not)/u;
+
 const wordsOf = (text: string) =>
   text
     .replaceAll(/<[^>]*>|&[#\w]+;/gu, " ")
@@ -48,7 +54,8 @@ describeOnBoth(["vault", "openbao", "postgresql"], "why a client fails", (produc
     "%s works again after what the first screen says, which is the same everywhere",
     async (name) => {
       const { fixture } = environment;
-      const screen = await readFirstEntry(environment, clients[name]);
+      const client = clients[name];
+      const screen = await readFirstEntry(environment, { ...client, shows: [...client.shows, IS_ONGOING] });
       const [headline, ...rest] = screen.replace("prod: ", "").split("\n");
       const lines = [headline, ...rest.filter((line) => /^ +(?:Next:|\$)/u.test(line))].map(wordsOf);
       for (const read of [() => readCard(fixture, `why ${name}`), () => readPage(fixture, `/why?q=${name}`)])
@@ -65,7 +72,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "why a client fails", (produc
           ({ threadTs, blocks }) => threadTs !== undefined && wordsOf(JSON.stringify(blocks)).includes(lines[0]),
           30_000,
         );
-        await repair(environment, clients[name], commandsOf(moment));
+        await repair(environment, client, commandsOf(moment));
       };
       const { ended } = await runDrill(
         fixture,
