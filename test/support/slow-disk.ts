@@ -11,7 +11,8 @@ export function slowDownDisk(pid: number, milliseconds: number, files: readonly 
   const child = spawn(requireBinary("strace"), delaying(pid, milliseconds, files), { stdio: "ignore" });
   const exited = once(child, "exit");
   const mend = async (): Promise<void> => {
-    child.kill("SIGTERM");
+    // After SIGTERM, strace waits for each thread to stop. A thread in vfork never stops while strace holds its child.
+    child.kill("SIGKILL");
     await exited;
   };
   return { mend, [Symbol.asyncDispose]: mend };
