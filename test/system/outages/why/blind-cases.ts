@@ -233,11 +233,10 @@ const wrappingTokenReused: CaseSetUp = async ({ admin, createApplication, create
   };
   const deploy = async () => {
     const response: unknown = await deployer.write(`auth/approle/role/${name}/secret-id`);
-    const { token } = (response as { wrap_info: { token: string } }).wrap_info;
-    await start(token);
-    return token;
+    return (response as { wrap_info: { token: string } }).wrap_info.token;
   };
   let wrapped = await deploy();
+  await start(wrapped);
   return {
     request: async () => {
       if (client.token === "") await start(wrapped);

@@ -103,11 +103,17 @@ export async function startClient(environment: WhyEnvironment, name: string, set
   const clientCase = await setUp(environment, name);
   const { request, everyMs = 1000, isNew, inject } = clientCase;
   const counts = { successes: 0, failures: 0 };
-  const attempt = async () =>
+  // Attempts never overlap. Otherwise a client could spend a one-time token, and fail with it again while it logs in.
+  let isBusy = false;
+  const attempt = async () => {
+    if (isBusy) return;
+    isBusy = true;
     await request().then(
       () => counts.successes++,
       () => counts.failures++,
     );
+    isBusy = false;
+  };
   const start = () => environment.resources.use(every(everyMs, attempt));
   if (!isNew) start();
   const waitForNext = async (outcome: keyof typeof counts, count = 1) => {
