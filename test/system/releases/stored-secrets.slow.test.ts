@@ -55,14 +55,17 @@ const leaksIn = (text: string) => [...SHARES, ...PASSWORDS].filter((secret) => f
 
 async function paste(cluster: OpenBaoCluster): Promise<void> {
   const node = await cluster.activeNode();
-  const env = { VAULT_ADDR: node.address, VAULT_TOKEN: cluster.rootToken };
-  const cli = async (...args: string[]) =>
+  const cli = async (token: string, ...args: string[]) => {
+    const env = { VAULT_ADDR: node.address, VAULT_TOKEN: token };
     await promisify(execFile)(requireBinary(cluster.product), args, { env }).catch(() => undefined);
+  };
+  // The history keeps only one read of the root token. `kv put` begins with a read too, so it takes another token.
+  const writer = await cluster.createToken(allow("kv/*").policy);
   await cluster.call(node, "POST", "auth/userpass/login/ann", { password: "her-password" }, "");
-  await cli("kv", "put", `kv/${SHARES[1]}`, "key=value");
-  await cli("kv", "put", `kv/${SHARES[2]}`, "key=value");
+  await cli(writer, "kv", "put", `kv/${SHARES[1]}`, "key=value");
+  await cli(writer, "kv", "put", `kv/${SHARES[2]}`, "key=value");
   await cluster.call(node, "POST", ORDINARY, { key: "value" });
-  await cli("kv", "get", SHARES[0]);
+  await cli(cluster.rootToken, "kv", "get", SHARES[0]);
   for (const name of PASSWORDS)
     for (let attempt = 0; attempt < 30; attempt++)
       await cluster.call(
