@@ -59,7 +59,7 @@ async function paste(cluster: OpenBaoCluster): Promise<void> {
     const env = { VAULT_ADDR: node.address, VAULT_TOKEN: token };
     await promisify(execFile)(requireBinary(cluster.product), args, { env }).catch(() => undefined);
   };
-  // The history keeps only one read of the root token. `kv put` begins with a read too, so it takes another token.
+  // The history keeps only one read of the root token. `kv put` begins with a read too, so writes use another token.
   const writer = await cluster.createToken(allow("kv/*").policy);
   await cluster.call(node, "POST", "auth/userpass/login/ann", { password: "her-password" }, "");
   await cli(writer, "kv", "put", `kv/${SHARES[1]}`, "key=value");
