@@ -3,7 +3,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
 import { packageRoot } from "../../src/lib/package/files.ts";
-import { serveProcess } from "../support/program/serve-process.ts";
+import { logged, serveProcess } from "../support/program/serve-process.ts";
 import { HASH, makeCertificate, writeWebConfig } from "../config/web-files.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
@@ -51,7 +51,7 @@ describeWith(["openssl"], "the image's health check", () => {
     await using served = await serveProcess(file, env, { whole: false });
 
     expect((await check(env))[0]).toBe(1);
-    expect(served.output()).toMatch(/EADDRINUSE.*cannot answer health checks/u);
+    expect(await logged(served, /cannot answer health checks/u)).toContain("EADDRINUSE");
     expect((await fetch(`${served.address}/metrics`)).status).toBe(200);
     expect(await readFile(file, "utf8")).toContain("clusters:");
   });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { startNode } from "../support/program/child.ts";
-import { MAIN, serveProcess } from "../support/program/serve-process.ts";
+import { logged, MAIN, serveProcess } from "../support/program/serve-process.ts";
 import { writeSettings } from "./settings-files.ts";
 
 describe("sealwatch serve", () => {
@@ -16,7 +16,7 @@ describe("sealwatch serve", () => {
     expect(metrics).toContain('sealwatch_node_up{vault_cluster="prod",vault_node="vault-0"} 0');
     expect(metrics).toContain("sealwatch_runbooks_last_reload_successful 0");
     const finding = `${files.runbook}:1:1: "meaning" is missing`;
-    expect(serve.output()).toContain(JSON.stringify(finding).slice(1, -1));
+    await logged(serve, new RegExp(RegExp.escape(JSON.stringify(finding).slice(1, -1)), "u"));
     expect(await serve.get("/")).toContain("/runbooks/lost-peer");
     expect(await serve.get("/-/reload", { method: "POST" })).toContain(finding);
   });
@@ -71,7 +71,7 @@ describe("sealwatch serve", () => {
       error:
         "cannot take the alerts until the configuration is corrected; sealwatch's log and `sealwatch config check` say what is wrong",
     });
-    expect(serve.output()).toContain("a part of the configuration is wrong and left out");
+    await logged(serve, /a part of the configuration is wrong and left out/u);
   });
 
   it.each([

@@ -60,3 +60,15 @@ export async function serveProcess(
     [Symbol.asyncDispose]: child[Symbol.asyncDispose],
   };
 }
+
+/** Waits for a line of the log, and returns it. The server logs asynchronously, so a line can arrive after its effect. */
+export async function logged(served: ServedProcess, pattern: RegExp, timeoutMs = 100_000): Promise<string> {
+  const find = async () =>
+    served
+      .output()
+      .split("\n")
+      .find((line) => pattern.test(line));
+  return await waitFor(`${pattern} in the log`, find, { timeoutMs }).catch((error: unknown) => {
+    throw new Error(`${String(error)}\n${served.output()}`);
+  });
+}

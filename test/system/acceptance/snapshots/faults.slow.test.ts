@@ -7,6 +7,7 @@ import * as fc from "fast-check";
 import type { BackupStorage } from "../../../../src/backup/destination-client.ts";
 import { findFreePorts } from "../../../../src/demo/openbao/free-ports.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
+import { logged } from "../../../support/program/serve-process.ts";
 import { errorBody, serveHttp } from "../../../backup/fault-server.ts";
 import { AZURITE_ACCOUNT, startAzurite } from "../../../support/azurite.ts";
 import { startFakeGcs } from "../../../support/fake-gcs.ts";
@@ -19,7 +20,6 @@ import {
   fill,
   holdAfter,
   keysIn,
-  logged,
   metric,
   ONCE,
   pointedChecksum,

@@ -203,18 +203,6 @@ export async function metric({ address }: ServedProcess, name: string, ...labels
   return found.length === 0 ? undefined : found.reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
 }
 
-/** Waits for a line of the log, and gives it. */
-export async function logged(served: ServedProcess, pattern: RegExp, timeoutMs = 100_000): Promise<string> {
-  const find = async () =>
-    served
-      .output()
-      .split("\n")
-      .find((line) => pattern.test(line));
-  return await waitFor(`${pattern} in the log`, find, { timeoutMs }).catch((error: unknown) => {
-    throw new Error(`${String(error)}\n${served.output()}`);
-  });
-}
-
 export async function untilAttempt(served: ServedProcess, success: 0 | 1, destination: string): Promise<void> {
   const read = async () => await metric(served, "sealwatch_snapshot_last_attempt_success", `"${destination}"`);
   await waitFor(

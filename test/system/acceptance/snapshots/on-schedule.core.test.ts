@@ -4,11 +4,10 @@ import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { main } from "../../../../src/cli/main.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../../support/real.ts";
-import { serveProcess } from "../../../support/program/serve-process.ts";
+import { logged, serveProcess } from "../../../support/program/serve-process.ts";
 import {
   holdAfter,
   keysIn,
-  logged,
   metric,
   ONCE,
   pointedChecksum,
