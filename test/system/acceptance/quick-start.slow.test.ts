@@ -44,7 +44,6 @@ const installed = cacheFirstSuccess(async () => {
   const cwd = await copyCheckout(prefix);
   await runLine("npm pack", { cwd, env: process.env });
   await runLine(INSTALL, { cwd, env: { ...process.env, npm_config_prefix: prefix } });
-  await copyFile(process.execPath, join(prefix, "bin/node"));
   return prefix;
 });
 
@@ -56,6 +55,8 @@ async function openShells(
 ): Promise<Record<"you" | "bob", Account>> {
   const [program, variables] = cluster.product === "vault" ? ["vault", "VAULT"] : ["bao", "BAO"];
   for (const folder of ["bin", "you/empty", "bob"]) await mkdir(join(root, folder), { recursive: true });
+  // Node is copied, because it may be installed where Bob cannot read it.
+  await copyFile(process.execPath, join(root, "bin/node"));
   await symlink(requireBinary(cluster.product), join(root, "bin", program));
   for (const tool of ["prometheus", "alertmanager"] as const)
     await symlink(requireBinary(tool), join(root, "bin", tool));
