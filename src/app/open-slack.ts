@@ -12,7 +12,7 @@ import { readPersonalTokens } from "../people/identity/personal-tokens.ts";
 import { groupsToAskFirst } from "../people/lookup/on-call.ts";
 import type { People } from "../people/lookup/people.ts";
 import type { Runbooks } from "../runbook/catalog/load.ts";
-import type { Gate } from "../runs/engine/run.ts";
+import type { GateTerms } from "../runs/engine/gate-terms.ts";
 import type { AlertFact, AlertGroup } from "../runs/runner/ports.ts";
 import type { GateApprovers, SlackBotConfig } from "../slack/bot.ts";
 import type { SlackMetrics } from "../slack/metrics.ts";
@@ -74,7 +74,7 @@ export async function openSlack(parts: SlackDependencies): Promise<SlackBot> {
       await readPersonalTokens(reloadable.config.current().access.people, { env });
     },
     forgetGroups: people.forgetSlack,
-    approvers: async (gate) => await slackApprovers(people, gate, reloadable.config.current().access.groups),
+    approvers: async (needed) => await slackApprovers(people, needed, reloadable.config.current().access.groups),
     memberOf: ({ id }) => people.memberOf(id),
     listAdmins: async () => await people.slackIds({ role: "admin" }),
     breakGlass: () => reloadable.config.current().access.breakGlass.enabled,
@@ -120,17 +120,17 @@ function openInsight({ core, clusters, diagnosis, reloadable, watches, collector
 }
 
 /**
- * Finds the Slack users who may approve a gate, by role and by the gate's groups. If each of those groups is exactly
+ * Finds the Slack users who may approve or answer, by role and by a gate's groups. If each of those groups is exactly
  * one Slack user group, the user groups are returned too, so that they can be mentioned instead.
  */
 export async function slackApprovers(
   people: Pick<People, "slackIds" | "personId">,
-  { groups, plan }: Pick<Gate, "groups"> & { readonly plan: Pick<Gate["plan"], "danger"> },
+  { role, groups }: Pick<GateTerms, "role" | "groups">,
   configured: readonly GroupEntry[] = [],
 ): Promise<GateApprovers> {
   const [approvers, withRole, ...ofGroups] = await Promise.all([
     people.slackIds({ role: "approver" }),
-    people.slackIds({ role: plan.danger === "reversible" ? "responder" : "approver" }),
+    people.slackIds({ role }),
     ...groups.map(async (group) => await people.slackIds({ group })),
   ]);
   const first = await Promise.all(groupsToAskFirst(configured).map(async (group) => await people.slackIds({ group })));

@@ -1,6 +1,9 @@
+import { gateTerms } from "../runs/engine/gate-terms.ts";
+import { isUnattended, roleToAnswer } from "../runs/engine/who-answers.ts";
 import type { Gate, OpenRun } from "../runs/engine/run.ts";
 import type { SlackBotOptions, SlackPerson } from "./bot.ts";
-import type { Approvers, BarredAccount } from "./render/run-context.ts";
+import { isMemberId } from "./render/mrkdwn.ts";
+import { NO_APPROVERS, type Approvers, type BarredAccount } from "./render/run-context.ts";
 
 /** Limit for mentions, and for the accounts looked up for one gate: a user group can have thousands of members. */
 const MAX_MENTIONS = 20;
@@ -11,7 +14,8 @@ export function approversOf({
   accountOf,
 }: Pick<SlackBotOptions, "approvers" | "accountOf">): (run: OpenRun, gate: Gate) => Promise<Approvers> {
   return async (run, gate) => {
-    const { people = [], userGroups = [], askFirst = [] } = (await approvers?.(gate)) ?? {};
+    const needed = { role: gateTerms(gate.plan.danger).role, groups: gate.groups };
+    const { people = [], userGroups = [], askFirst = [] } = (await approvers?.(needed)) ?? {};
     const drives = ({ personId }: SlackPerson): boolean => [run.startedBy.id, run.assignee.id].includes(personId);
     const hasVoted = ({ personId }: SlackPerson): boolean => gate.votes.some((vote) => vote.by.id === personId);
     const allowed = people.filter((person) => !(gate.notTheStarter && drives(person)) && !hasVoted(person));
@@ -32,6 +36,42 @@ export function approversOf({
       ...(isShort && { shortage: { able: able.length, barred: [...barred.values()] } }),
     };
   };
+}
+
+/**
+ * Finds whom else to ask when a run waits outside a gate. That is nobody while the person in charge may answer and can
+ * be reached in Slack.
+ */
+export function deputiesOf({
+  approvers,
+  accountOf,
+}: Pick<SlackBotOptions, "approvers" | "accountOf">): (
+  run: OpenRun,
+  inCharge: readonly string[],
+) => Promise<Approvers> {
+  return async (run, inCharge) => {
+    const role = roleToAnswer(run);
+    const { people = [], askFirst = [] } = (await approvers?.({ role, groups: [] })) ?? {};
+    const own = people.filter(({ slackId }) => inCharge.includes(slackId));
+    const barredOwn = await barredAmong(own, accountOf);
+    // A schedule may name a user group, whose members are not known here.
+    const namesGroup = role === "responder" && !inCharge.every(isMemberId);
+    if (namesGroup || own.some(({ slackId }) => !barredOwn.has(slackId))) return NO_APPROVERS;
+    const candidates = people
+      .toSorted((left, right) => rank(right, askFirst) - rank(left, askFirst))
+      .slice(0, MAX_MENTIONS);
+    const barred = await barredAmong(candidates, accountOf);
+    const able = candidates.filter(({ slackId }) => !barred.has(slackId));
+    const onCall = idsOf(able).filter((slackId) => askFirst.includes(slackId));
+    const all = [...new Set([...onCall, ...idsOf(preferApprovers(able, 1))])];
+    // A person without a Slack account sees each question in a terminal or on the web, so only the reminder calls others.
+    const isElsewhere = role === "responder" && inCharge.length === 0 && !isUnattended(run);
+    return { first: isElsewhere ? [] : onCall.length > 0 ? onCall : all, all };
+  };
+}
+
+function rank({ slackId, isApprover }: SlackPerson, onCall: readonly string[]): number {
+  return onCall.includes(slackId) ? 2 : Number(isApprover);
 }
 
 /** An account that cannot be looked up counts as usable, and is mentioned. */

@@ -10,7 +10,7 @@ import type { Actor, Person } from "../people/access/person.ts";
 import type { SlackAccount, LookupResult } from "../people/access/sources.ts";
 import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { Runbook } from "../runbook/schema.ts";
-import type { Gate } from "../runs/engine/run.ts";
+import type { GateTerms } from "../runs/engine/gate-terms.ts";
 import type { AlertStore, Inbox, MessageStore, Outbox, RecordStore, RunService } from "../runs/runner/ports.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { Insight } from "./insight.ts";
@@ -85,8 +85,8 @@ export type SlackBotOptions = Services & {
   readonly logger?: Logger;
   /** The channel for a cluster's cards; default: `config.channel`. */
   readonly channelOf?: (cluster: string | undefined) => string;
-  /** Lists the people known to be allowed to approve a gate; some of them are mentioned. */
-  readonly approvers?: (gate: Gate) => Promise<GateApprovers>;
+  /** Lists the people known to have a role and, if groups are named, to be in one; some of them are mentioned. */
+  readonly approvers?: (needed: Pick<GateTerms, "role" | "groups">) => Promise<GateApprovers>;
   /** A person's member id, for mentions; default: only unlisted people (`slack:U…`) have one. */
   readonly memberOf?: (person: Person) => string | undefined;
   /** The member ids of people who can grant a role; default: none. */

@@ -5,7 +5,7 @@ import { silentLogger, type Logger } from "../lib/logger.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { AlertGroup, RunResponse, RunService } from "../runs/runner/ports.ts";
 import { offeredRunbooks } from "./actions/open-runbook.ts";
-import { approversOf } from "./approvers.ts";
+import { approversOf, deputiesOf } from "./approvers.ts";
 import type { Bot, SlackBotConfig, SlackBotOptions } from "./bot.ts";
 import { createHomeUpdater, updateHome } from "./home/update-home.ts";
 import { listen } from "./interactions.ts";
@@ -168,6 +168,7 @@ export function openPublisher(options: SlackBotOptions, bot: Bot, delay: Delay):
     waits: { remindAfterMs, escalateAfterMs, escalateTo },
     offered: (group) => offeredRunbooks(bot, group),
     approversOf: approversOf(options),
+    deputiesOf: deputiesOf(options),
     ...(memberOf === undefined ? {} : { memberOf }),
     updateHome: async (item) => await updateHome(homes, item),
     ...(renderChart === undefined ? {} : { attachments: createAttachments({ ...bot, renderChart }) }),

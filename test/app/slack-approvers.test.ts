@@ -23,7 +23,7 @@ describe("slackApprovers", () => {
     { name: "those of any of the groups", groups: ["dba", "security"], ids: ["bob", "carol"] },
     { name: "nobody where nobody is of the group", groups: ["night"], ids: [] },
   ])("finds $name", async ({ groups, ids }) => {
-    const found = await slackApprovers(people, { groups, plan: { danger: "disruptive" } });
+    const found = await slackApprovers(people, { groups, role: "approver" });
     expect(found.people).toEqual(
       ids.map((id) => ({ slackId: `U0${id.toUpperCase()}`, personId: id, isApprover: true })),
     );
@@ -39,7 +39,7 @@ async function atGate(change: Partial<Gate>, known: PeopleFixture = openPeopleFi
   const fixture = await openBotFixture({}, { sameTime: true });
   await fixture.restart({
     config: { ...fixture.options.config, escalateTo: "S0MANAGERS" },
-    approvers: async (openGate) => await slackApprovers(known.people, openGate),
+    approvers: async (needed) => await slackApprovers(known.people, needed),
     accountOf: known.people.slackAccount,
   });
   fixture.runs.append("R1", started("R1"), ...gateOpened(change));

@@ -2,6 +2,7 @@ import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "
 import type { LogFacts, Logger } from "../../src/lib/logger.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
+import { covers } from "../../src/people/access/person.ts";
 import type { SlackBotOptions } from "../../src/slack/bot.ts";
 import type { Insight } from "../../src/slack/insight.ts";
 import { noopObserver } from "../../src/slack/observer.ts";
@@ -98,7 +99,7 @@ export async function openBotFixture(
     catalog: () => new Map([[runbook.id, { runbook }]]),
     clusters: [clusterOf("prod", ["vault-0", "vault-1", "vault-2"]), clusterOf("staging", ["vault-s0"])],
     identify,
-    approvers: async () => {
+    approvers: async (needed) => {
       const found = await Promise.all(
         USERS.map(async ({ id }) => ({
           slackId: id,
@@ -106,8 +107,8 @@ export async function openBotFixture(
           role: (await identify(id)).role,
         })),
       );
-      const people = found.filter(({ role }) => ["approver", "admin"].includes(role ?? ""));
-      return { people: people.map((person) => ({ ...person, isApprover: true })), userGroups: [] };
+      const people = found.filter(({ role }) => covers(role, needed.role));
+      return { people: people.map((each) => ({ ...each, isApprover: covers(each.role, "approver") })), userGroups: [] };
     },
     match: (group) => {
       const labels = group.alerts[0]?.labels;

@@ -2,6 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { covers, type Actor, type Role } from "../../people/access/person.ts";
 import type { Gate, GateRecord, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
+import { roleToAnswer } from "../../runs/engine/who-answers.ts";
 import { latestRemarks } from "../../runs/screen/remarks.ts";
 import type { Bot } from "../bot.ts";
 import { remarkBlocks } from "../render/remarks.ts";
@@ -114,9 +115,8 @@ function runButtons(run: OpenRun, actor: Actor): readonly Button[] {
   return [...row, ...takeOver];
 }
 
-/** Only an approver may resolve or retry a call with an unknown outcome. */
-function roleFor(choice: RunChoice, { phase }: OpenRun): Role {
-  return phase.name === "unknown" && choice !== "abort" ? "approver" : "responder";
+function roleFor(choice: RunChoice, run: OpenRun): Role {
+  return choice === "abort" ? "responder" : roleToAnswer(run);
 }
 
 /** Removes the gate's buttons that the run service would refuse to this person. */

@@ -2,11 +2,12 @@ import type { BackupFacts } from "../../diagnosis/views/backup-view.ts";
 import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import type { Incident } from "../../incidents/incident.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { covers, type Actor, type Role } from "../../people/access/person.ts";
+import { covers, type Actor } from "../../people/access/person.ts";
 import { isOnRun } from "../../runs/engine/decide-join.ts";
 import { whyNotApprove } from "../../runs/engine/decide-vote.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
-import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
+import { viewRun } from "../../runs/engine/view.ts";
+import { isUnattended, roleToAnswer } from "../../runs/engine/who-answers.ts";
 import type { ListedRun } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
 import { KEYS } from "../ids.ts";
@@ -90,30 +91,15 @@ export function couldApprove(actor: Actor, run: OpenRun, gate: Gate, now: Timest
   return whyNotApprove(run, gate, { by: actor, at: now }) === undefined;
 }
 
-/** The role that each choice needs, except approving and aborting. */
-const ROLES: Readonly<Partial<Record<RunChoice, Role>>> = {
-  answer: "responder",
-  "confirm-manual": "responder",
-  retry: "responder",
-  reopen: "responder",
-  skip: "responder",
-  "mark-done": "approver",
-};
-
 /** Whether the run waits for something other than an approval, and this person may provide it. */
 export function couldMoveOn(actor: Actor, run: OpenRun): boolean {
   // No person can end the wait for the cluster's lock; only the run that holds it can.
   if (run.phase.name === "locking" || run.phase.name === "gate") return false;
-  if (run.phase.name === "unknown") return covers(actor.role, "approver");
-  return viewRun(run).choices.some((choice) => {
-    const role = ROLES[choice];
-    return role !== undefined && covers(actor.role, role);
-  });
+  return covers(actor.role, roleToAnswer(run)) && viewRun(run).choices.some((choice) => choice !== "abort");
 }
 
 /** Whether the run waits for this person. Other people may be allowed to answer too, but it is not their turn. */
 export function isTurnOf(actor: Actor, run: OpenRun): boolean {
   if (run.cancelling === undefined && neededKeyHolders(run).includes(actor.id)) return true;
-  const hasNoOwner = run.origin.surface === "schedule" && run.assignee.id === run.startedBy.id;
-  return couldMoveOn(actor, run) && (isOnRun(run, actor) || hasNoOwner || run.phase.name === "unknown");
+  return couldMoveOn(actor, run) && (isOnRun(run, actor) || isUnattended(run) || run.phase.name === "unknown");
 }

@@ -4,6 +4,7 @@ import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { recordIdAt } from "../../runs/engine/rounds.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
+import { viewRun } from "../../runs/engine/view.ts";
 import type { LoadedRun, RunService, SentMessage } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
 import { hasSituation, isOutdated } from "../../runs/screen/situation.ts";
@@ -11,7 +12,13 @@ import { assignRemarks, withRemarks } from "../render/remarks.ts";
 import { closedMessage } from "../render/closed-request.ts";
 import type { RenderedMessages, DesiredMessage } from "../render/content.ts";
 import { directContent, withRunName } from "../render/outside-thread.ts";
-import { NO_APPROVERS, type Approvers, type RunContext, type ReminderSettings } from "../render/run-context.ts";
+import {
+  assigneeIds,
+  NO_APPROVERS,
+  type Approvers,
+  type RunContext,
+  type ReminderSettings,
+} from "../render/run-context.ts";
 import { runMessages } from "../render/run-messages.ts";
 import { KEYS, parseOpenKey } from "../ids.ts";
 import type { Insight } from "../insight.ts";
@@ -148,6 +155,8 @@ function closingCalls(
 /** Like `RunContext`, but with the functions that look things up instead of their results. */
 export type RunRenderOptions = Pick<RunContext, "externalUrl" | "steps" | "memberOf" | "blocker" | "findRunbook"> & {
   readonly approversOf: (run: OpenRun, gate: Gate) => Promise<Approvers>;
+  /** `inCharge` has the Slack ids that every question of the run mentions; default: no deputies. */
+  readonly deputiesOf?: (run: OpenRun, inCharge: readonly string[]) => Promise<Approvers>;
   /** Whether one person may bypass a gate at this moment; default: no. */
   readonly breakGlass?: () => boolean;
   readonly directMessages?: boolean | undefined;
@@ -159,14 +168,18 @@ export type RunRenderOptions = Pick<RunContext, "externalUrl" | "steps" | "membe
   readonly logger: Logger;
 };
 
-/** Rendering is synchronous, so the approvers of open gates and the cluster's state are read first. */
+/** Rendering is synchronous, so the people to ask and the cluster's state are read first. */
 export async function renderRun(
   rendering: RunRenderOptions,
   loaded: LoadedRun,
   records: Records,
 ): Promise<RenderedMessages> {
   const { run } = loaded;
-  const [approvers, facts] = await Promise.all([approversByGate(rendering, run), rendering.facts(run.cluster)]);
+  const [approvers, deputies, facts] = await Promise.all([
+    approversByGate(rendering, run),
+    findDeputies(rendering, run),
+    rendering.facts(run.cluster),
+  ]);
   // The incident is needed only for the catch-up in a direct message.
   const isCalling =
     run.status === "open" && run.notes.some(({ to, at }) => to !== undefined && rendering.clock.now() - at < CALL_MS);
@@ -179,6 +192,7 @@ export async function renderRun(
       steps: rendering.steps,
       now: rendering.clock.now(),
       facts,
+      deputies,
       incident,
       blocker: rendering.blocker,
       findRunbook: rendering.findRunbook,
@@ -256,6 +270,21 @@ async function approversByGate(
       logger.warn("cannot tell who may approve a gate; posting it without mentions", { run: run.id, error: name });
     }
   return found;
+}
+
+/** If the deputies cannot be found, the question is still posted, for the person in charge. */
+async function findDeputies(rendering: RunRenderOptions, run: LoadedRun["run"]): Promise<Approvers | undefined> {
+  if (run.status !== "open" || run.phase.name === "gate" || viewRun(run).state !== "waiting") return undefined;
+  try {
+    return await rendering.deputiesOf?.(run, assigneeIds(run, rendering));
+  } catch (error) {
+    const name = error instanceof Error ? error.name : "unknown";
+    rendering.logger.warn("cannot tell who may answer a question; asking the person in charge", {
+      run: run.id,
+      error: name,
+    });
+    return undefined;
+  }
 }
 
 /** How long to wait for the cluster's state: a gate must not be delayed by a cluster that does not respond. */

@@ -20,7 +20,7 @@ import { code, codeBlock, escape, line, mentions, time } from "./mrkdwn.ts";
 import { programOutputBlocks } from "./program-output.ts";
 import type { Question } from "./reminders.ts";
 import { blockerBlocks, changeButtons, choiceButtons, detailsButton, offerButtons } from "./run-buttons.ts";
-import { memberIdOf, type RunContext } from "./run-context.ts";
+import { assigneeIds, memberIdOf, NO_APPROVERS, type RunContext } from "./run-context.ts";
 import { stepTitle } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
 
@@ -34,12 +34,14 @@ export function renderCurrentPrompt(run: OpenRun, runContext: RunContext): Promp
   // A run that is being aborted asks no more questions.
   if (run.cancelling !== undefined) return undefined;
   const keyHolders = neededKeyHolders(run).flatMap((id) => memberIdOf({ id, name: id }, runContext) ?? []);
-  const asked = [...assigneeIds(run, runContext), ...keyHolders];
-  const mention = mentions(asked);
+  const { deputies = NO_APPROVERS } = runContext;
+  const own = [...assigneeIds(run, runContext), ...keyHolders];
+  const asked = [...new Set([...own, ...deputies.all])];
+  const mention = mentions([...new Set([...own, ...deputies.first])]);
   const quotes = quoteBlocks(situationOf(run, runContext.facts, runContext.now)?.logQuotes);
   const toPrompt = (kind: PromptKind, which: string, { blocks, ...content }: Content): PromptMessage =>
     buildPrompt(
-      { run, kind, which, asked },
+      { run, kind, which, asked, deputies: deputies.first },
       { ...content, blocks: [...blocks.toSpliced(1, 0, ...quotes), choices(run, runContext)] },
     );
   switch (phase.name) {
@@ -47,7 +49,7 @@ export function renderCurrentPrompt(run: OpenRun, runContext: RunContext): Promp
       const { message, question } = toPrompt("manual", attemptOf(run, phase.step), manualMessage(run, phase, mention));
       const to = keyHolders.filter((id) => id !== memberIdOf(run.assignee, runContext));
       const direct = { to, text: `:key: *You are needed as a key holder:* ${line(currentTitle(run))}` };
-      return { message: { ...message, urgent: isWithdrawn(phase), direct }, question };
+      return { message: { ...message, urgent: isWithdrawn(phase), ...(to.length > 0 && { direct }) }, question };
     }
     case "stuck":
       return toPrompt("stuck", attemptOf(run, phase.step), stuckMessage(run, phase.step, mention));
@@ -63,7 +65,7 @@ export function renderCurrentPrompt(run: OpenRun, runContext: RunContext): Promp
       const { message } = toPrompt(
         "locked",
         phase.heldBy.runId,
-        lockedMessage(run, phase.step, phase.heldBy, runContext),
+        lockedMessage(run, { ...phase.heldBy, step: phase.step }, mention, runContext),
       );
       return { message, question: undefined };
     }
@@ -110,6 +112,8 @@ type QuestionParts = {
   readonly kind: PromptKind;
   readonly which: string;
   readonly asked: readonly string[];
+  /** They may not be in the channel, so they get a direct message. */
+  readonly deputies: readonly string[];
 };
 
 const KIND_LABELS: Readonly<Record<PromptKind, string>> = {
@@ -121,22 +125,16 @@ const KIND_LABELS: Readonly<Record<PromptKind, string>> = {
   held: "*held back, the alert is resolved:*",
 };
 
-function buildPrompt({ run, kind, which, asked }: QuestionParts, content: Content): PromptMessage {
+function buildPrompt({ run, kind, which, asked, deputies }: QuestionParts, content: Content): PromptMessage {
   const step = stepOf(run.phase);
   const key = KEYS.open(run.id, kind, step, which);
   const asks = `${KIND_LABELS[kind]} ${line(currentTitle(run))}`;
-  return { message: { key, mode: "open", urgent: true, ...content }, question: { key, asks, asked } };
+  const direct = { to: deputies, text: `:raised_hand: *A run is waiting for you:* ${asks}` };
+  return { message: { key, mode: "open", urgent: true, direct, ...content }, question: { key, asks, asked } };
 }
 
 function stepOf(phase: Phase): string {
   return "step" in phase ? phase.step : "";
-}
-
-/** The person in charge, or those whom the run's schedule names. */
-function assigneeIds({ assignee, startedBy, origin }: OpenRun, runContext: RunContext): readonly string[] {
-  if (origin.mention !== undefined && assignee.id === startedBy.id) return origin.mention;
-  const member = memberIdOf(assignee, runContext);
-  return member === undefined ? [] : [member];
 }
 
 /** The key holders' names, if the current task is for them. A withdrawn task has no commands, so it mentions nobody. */
@@ -196,7 +194,9 @@ function unknownMessage(run: OpenRun, phase: UnknownPhase, mention: Mention): Co
     ),
     ...programOutputBlocks(printed),
     section(`*Evidence*\n${escape(phase.evidence)}\n*What would prove it*\n${escape(phase.plan.explain.proof)}`),
-    context("check the cluster yourself first: trying again needs a new approval and repeats the call"),
+    context(
+      "Only an approver can answer. Check the cluster first: trying again needs a new approval and repeats the call.",
+    ),
   ];
   return { text: title, blocks };
 }
@@ -208,11 +208,13 @@ function askMessage(run: OpenRun, { step, text }: AskingPhase, mention: Mention)
 }
 
 /** Another run holds the cluster's lock. */
-function lockedMessage(run: OpenRun, step: string, { runId, since }: LockHolder, runContext: RunContext): Content {
-  const title = head(
-    mentions(assigneeIds(run, runContext)),
-    `:no_entry_sign: *The cluster is locked:* ${line(stepTitle(run, step))}`,
-  );
+function lockedMessage(
+  run: OpenRun,
+  { step, runId, since }: LockHolder & { readonly step: string },
+  mention: Mention,
+  runContext: RunContext,
+): Content {
+  const title = head(mention, `:no_entry_sign: *The cluster is locked:* ${line(stepTitle(run, step))}`);
   const blocks: Block[] = [
     section(`${title}\nRun ${code(runId)} has held the lock on ${code(run.cluster)} since ${time(since)}.`),
     ...blockerBlocks(run, runContext),

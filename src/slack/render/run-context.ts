@@ -1,12 +1,15 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { SlackAccountKind } from "../../people/access/sources.ts";
+import { isUnattended } from "../../runs/engine/who-answers.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import type { CatchUpSources } from "../../runs/screen/catch-up.ts";
 
 export type RunContext = CatchUpSources & {
   readonly externalUrl: string;
   readonly approversOf: (run: OpenRun, gate: Gate) => Approvers;
+  /** Who is asked besides the person in charge, while the run waits outside a gate; default: nobody. */
+  readonly deputies?: Approvers | undefined;
   /** A person's Slack member id, if they have one. */
   readonly memberOf?: (person: Person) => string | undefined;
   /** Whether one person may bypass a gate. */
@@ -20,13 +23,20 @@ export function memberIdOf(person: Person, { memberOf }: Pick<RunContext, "membe
   return memberOf?.(person) ?? /^slack:(?<member>.+)$/u.exec(person.id)?.groups?.["member"];
 }
 
-/** Who is asked at a gate, as ids of members (`U…`) or user groups (`S…`). */
+/** The Slack ids of the person in charge, or of those whom the run's schedule names. */
+export function assigneeIds(run: OpenRun, runContext: Pick<RunContext, "memberOf">): readonly string[] {
+  if (isUnattended(run)) return run.origin.mention ?? [];
+  const member = memberIdOf(run.assignee, runContext);
+  return member === undefined ? [] : [member];
+}
+
+/** Who is asked at a gate or another question, as ids of members (`U…`) or user groups (`S…`). */
 export type Approvers = {
   /**
-   * The people whom the gate's message mentions: only the starter or the people on call, if their approval is enough.
+   * The people whom the first message mentions: only the starter or the people on call, if their approval is enough.
    */
   readonly first: readonly string[];
-  /** The people whom the gate's reminder mentions. */
+  /** The people whom the reminder mentions. */
   readonly all: readonly string[];
   /** The members for whom the user groups stand. */
   readonly inGroups?: readonly string[];

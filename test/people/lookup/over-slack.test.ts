@@ -123,7 +123,7 @@ describe("a gate in Slack", () => {
     };
     await using fixture = await openBotFixture({
       identify: async (slackId) => await people().bySlack(slackId),
-      approvers: async (gate) => await slackApprovers(people(), gate),
+      approvers: async (needed) => await slackApprovers(people(), needed),
     });
     fixture.slack.setUserGroup(dba("U0DAVE"));
     const { people: made, pass } = peopleOver(fixture.slack);
