@@ -171,7 +171,8 @@ function createLogReader(): (
     reader ??= import("./audit/read-evidence.ts").then(({ createEvidenceReader }) => createEvidenceReader());
     const readEvidence = await reader;
     const product = isOtherProduct("vault", { nodes }) ? "openbao" : "vault";
-    const context = { at, leader, idle, product, certificates, serverLogs: logs.nodes } as const;
+    const version = nodes.find(({ name }) => name === leader)?.status?.version;
+    const context = { at, leader, idle, product, version, certificates, serverLogs: logs.nodes } as const;
     return { logs, audit: await readEvidence(reads, logs.audit, context) };
   };
 }

@@ -34,9 +34,9 @@ export async function whyPolicies({ io, env, signal }: Cli, options: Options): P
   const config = loading?.ok ? loading.config.clusters[0] : undefined;
   if (mistake !== undefined || config === undefined) return EXIT.badInput;
   const answer = await onActiveNode({ config, env }, signal, async (node) => {
-    const { hasVaultOnlyKeys } = await node.health({ signal });
+    const { hasVaultOnlyKeys, version } = await node.health({ signal });
     const question = { namespace: namespacePath(config.namespace), path, operation, policies };
-    const context = { now: systemClock.now(), product: hasVaultOnlyKeys ? "vault" : "openbao" } as const;
+    const context = { now: systemClock.now(), version, product: hasVaultOnlyKeys ? "vault" : "openbao" } as const;
     const result = await new Lookups(systemClock).resolve(
       (lookup) => explainPath(question, { ...context, lookup }),
       async (endpoint) => await node.read(endpoint, { signal }),

@@ -16,7 +16,7 @@ import { MIN_OUTAGE_MS } from "./episode.ts";
 import { findFailingFlows } from "./failing-flows.ts";
 
 export type EvidenceContext = Partial<
-  Pick<WhyContext, "product" | "serverLogs" | "certificates" | "auditDevice" | "lookup">
+  Pick<WhyContext, "product" | "version" | "serverLogs" | "certificates" | "auditDevice" | "lookup">
 > & {
   readonly at: Timestamp;
   readonly leader: string | undefined;
@@ -96,7 +96,7 @@ export function findAuditEvidence(audit: ClusterAudit, given: EvidenceContext): 
 function toWhyContext({ activity, sources }: ClusterAudit, given: EvidenceContext): WhyContext {
   const { at, product = "unknown", serverLogs = new Map(), certificates = {}, auditDevice, lookup = NO_LOOKUP } = given;
   const gapAt = Math.max(0, ...[...sources.values()].map(({ droppedAt = 0 }) => droppedAt));
-  return { now: at, product, activity, gapAt, serverLogs, certificates, auditDevice, lookup };
+  return { now: at, product, version: given.version, activity, gapAt, serverLogs, certificates, auditDevice, lookup };
 }
 
 function hasPast({ series }: Flow, since: Timestamp): boolean {

@@ -1,23 +1,23 @@
 import { renderPolicyRule } from "../../lib/vault-policy.ts";
-import type { Product } from "../../vault/cluster.ts";
-import { findParameterViolation, findUncheckedLimits, needsSudo } from "./limits.ts";
-import { findDecidingRules, hasWildcard, matches } from "./match-rules.ts";
-import { findNearestRule, mayMatch } from "./nearest-rule.ts";
+import { findParameterViolation, findUncheckedLimits } from "./limits.ts";
+import { findDecidingRules, hasWildcard, matches, otherSlash } from "./match-rules.ts";
+import { possibleSpellings, possibleSudo, type MountedPath } from "./mount-traits.ts";
+import { findNearestRule } from "./nearest-rule.ts";
 import { mergeCapabilities } from "./parse-policy.ts";
 import { quote, quoteRule } from "./quote-policy.ts";
+import { possibleReleases, type Server } from "./releases.ts";
 import type { Rule } from "./rules.ts";
+import { mayMatch } from "./templates.ts";
 
-export type AclRequest = {
-  readonly product: Product;
-  readonly namespace: string;
-  /** Within the namespace. */
-  readonly path: string;
-  /** The request needs the capability of the same name. The first write to a path is a `create`. */
-  readonly operation: string;
-  /** The names of the request's parameters; undefined if they are not known. */
-  readonly parameters: readonly string[] | undefined;
-  readonly hasEntity: boolean;
-};
+export type AclRequest = Server &
+  MountedPath & {
+    readonly namespace: string;
+    /** The request needs the capability of the same name. The server decides whether a write is a `create`. */
+    readonly operation: string;
+    /** The names of the request's parameters; undefined if they are not known. */
+    readonly parameters: readonly string[] | undefined;
+    readonly hasEntity: boolean;
+  };
 
 export type AclDecision = {
   /**
@@ -33,42 +33,107 @@ export type AclDecision = {
   readonly grant?: readonly string[] | undefined;
 };
 
-/** Evaluates a request as the server does, and says which rule decides. */
+/** One way in which the server may treat a request. */
+type Reading = {
+  /** The path that is compared with the rules, with its namespace. */
+  readonly path: string;
+  readonly needs: readonly string[];
+  readonly deciding: readonly Rule[];
+};
+
+/**
+ * Evaluates a request as the server does, and says which rule decides. If the server's version or the mount's type is
+ * not known, every possibility is evaluated, and the verdict is `unknown` unless they agree.
+ */
 export function evaluateRequest(rules: readonly Rule[], request: AclRequest): AclDecision {
-  const { product, namespace, operation, hasEntity } = request;
-  const target = { path: namespace + request.path, isList: operation === "list" || operation === "scan", product };
-  const deciding = findDecidingRules(
-    rules.filter(({ applies }) => applies),
-    target,
-  );
-  const open = rules.find((each) => each.missing === undefined && each.unknown && mayMatch(each, target.path));
+  const readings = readingsOf(rules, request);
+  const open = findOpenRule(rules, [...new Set(readings.map(({ path }) => path))]);
   if (open !== undefined) {
     const doubt = `The value of ${quote(open.unknown ?? "")} is not known, so it is unknown whether ${quoteRule(open)} decides.`;
     return { verdict: "unknown", rule: open, facts: [doubt] };
   }
-  const [rule] = deciding;
-  if (rule !== undefined) return evaluateDeciding([rule, ...deciding.slice(1)], request, rules);
-  const nearest = findNearestRule(rules, target.path, hasEntity);
-  const facts = [`No rule matches ${quote(target.path)}.`, ...(nearest ? [nearest.says] : [])];
-  return {
-    verdict: nearest?.isOfIdentity ? "template" : "no-rule",
-    rule: nearest?.rule,
-    facts,
-    grant: capabilitiesFor(request),
-  };
+  const results = readings.map((reading) => ({ ...reading, decision: evaluateReading(reading, request, rules) }));
+  const denied = results.find(({ decision }) => decision.verdict !== "allowed" && decision.verdict !== "unknown");
+  const allowed = results.find(({ decision }) => decision.verdict === "allowed" || decision.verdict === "unknown");
+  if (denied !== undefined && allowed !== undefined) {
+    const facts = [describeDoubt([denied, allowed], request), ...denied.decision.facts];
+    return { verdict: "unknown", rule: denied.decision.rule, facts };
+  }
+  const result = denied ?? results.find(({ decision }) => decision.verdict === "unknown") ?? allowed;
+  if (result === undefined) throw new Error("a request has at least one reading");
+  const { path, deciding, decision } = result;
+  const isAsSent = path === request.namespace + request.path;
+  const facts = [...(isAsSent ? [] : [`The server compares the rules with ${quote(path)}.`]), ...decision.facts];
+  // A stanza is offered only if it has the same effect in every reading.
+  const isCertain = isAsSent && results.every((each) => each.path === path && each.deciding[0] === deciding[0]);
+  return { ...decision, facts, grant: isCertain ? decision.grant : undefined };
 }
 
-function capabilitiesFor({ operation, path }: AclRequest): readonly string[] {
-  return needsSudo(path) ? [operation, "sudo"] : [operation];
+/** The distinct readings, with the most likely first. */
+function readingsOf(rules: readonly Rule[], request: AclRequest): readonly Reading[] {
+  const { namespace, operation } = request;
+  const applying = rules.filter(({ applies }) => applies);
+  const readings = possibleReleases(request).flatMap((release) =>
+    possibleSpellings(request, release).flatMap((spelling) => {
+      const path = namespace + spelling;
+      const deciding = findDecidingRules(applying, { path, operation, release });
+      return possibleSudo(request, release).map((isSudo) => ({
+        path,
+        deciding,
+        needs: isSudo ? [operation, "sudo"] : [operation],
+      }));
+    }),
+  );
+  const alike = Map.groupBy(readings, ({ path, needs, deciding }) => `${needs.length} ${path} ${deciding[0]?.pattern}`);
+  return [...alike.values()].flatMap((each) => each.slice(0, 1));
+}
+
+/** A rule that may decide, depending on the value of a template. */
+function findOpenRule(rules: readonly Rule[], paths: readonly string[]): Rule | undefined {
+  return rules.find(({ pattern, missing, unknown, capabilities }) => {
+    if (missing !== undefined || unknown === undefined) return false;
+    const isDeny = capabilities.includes("deny");
+    return paths.some((path) => {
+      const [own, given] = isDeny ? [pattern.toLowerCase(), path.toLowerCase()] : [pattern, path];
+      return mayMatch(own, given) || ((path.endsWith("/") || !own.endsWith("*")) && mayMatch(own, otherSlash(given)));
+    });
+  });
+}
+
+function describeDoubt([denied, allowed]: readonly [Reading, Reading], request: AclRequest): string {
+  const { product, version, mount } = request;
+  const end = "The request is denied in one of the possible cases:";
+  const releases = possibleReleases(request);
+  const isOfMount = releases.some(
+    (release) =>
+      (denied.path !== allowed.path && possibleSpellings(request, release).length > 1) ||
+      (denied.needs.length !== allowed.needs.length && possibleSudo(request, release).length > 1),
+  );
+  if (isOfMount && mount?.type !== undefined)
+    return `sealwatch does not know which paths of the plugin ${quote(mount.type)} need \`sudo\`. ${end}`;
+  if (isOfMount) return `The result depends on the mount's type, which is not known. ${end}`;
+  if (product === "unknown" || version === undefined)
+    return `The result depends on the server's product and version, which are not known. ${end}`;
+  return `The result depends on the server's version, and sealwatch does not know the rules of ${quote(version)}. ${end}`;
+}
+
+function evaluateReading(reading: Reading, request: AclRequest, rules: readonly Rule[]): AclDecision {
+  const {
+    path,
+    needs,
+    deciding: [rule, ...alike],
+  } = reading;
+  if (rule !== undefined) return evaluateDeciding({ ...reading, deciding: [rule, ...alike] }, request, rules);
+  const nearest = findNearestRule(rules, path, request.hasEntity);
+  const facts = [`No rule matches ${quote(path)}.`, ...(nearest ? [nearest.says] : [])];
+  return { verdict: nearest?.isOfIdentity ? "template" : "no-rule", rule: nearest?.rule, facts, grant: needs };
 }
 
 function evaluateDeciding(
-  deciding: readonly [Rule, ...Rule[]],
+  { path, needs, deciding }: Reading & { readonly deciding: readonly [Rule, ...Rule[]] },
   request: AclRequest,
   all: readonly Rule[],
 ): AclDecision {
-  const { namespace, path } = request;
-  const needs = capabilitiesFor(request);
   const held = mergeCapabilities(deciding);
   const lacking = needs.filter((capability) => !held.includes(capability));
   const rule = deciding.find(({ capabilities }) => capabilities.includes("deny")) ?? deciding[0];
@@ -82,7 +147,7 @@ function evaluateDeciding(
     (each) =>
       each.applies &&
       each.pattern !== rule.pattern &&
-      matches(each.pattern, namespace + path) &&
+      matches(each.pattern, path) &&
       needs.every((capability) => mergeCapabilities([each]).includes(capability)),
   );
   return {
@@ -94,7 +159,7 @@ function evaluateDeciding(
         ? [`The rule ${quoteRule(outranked)} would allow it, but only the most specific rule counts.`]
         : []),
     ],
-    grant: grantBeside(deciding, lacking, namespace + path),
+    grant: grantBeside(deciding, lacking, path),
   };
 }
 

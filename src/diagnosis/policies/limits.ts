@@ -1,21 +1,7 @@
-/* What a request needs besides the capability of its operation. */
+/* A rule's limits on the parameters of a request. */
 import { shortList } from "../../lib/short-list.ts";
 import { quote } from "./quote-policy.ts";
 import type { Rule } from "./rules.ts";
-
-/** Vault calls these paths root-protected. A test compares them with the servers' own lists. */
-const SUDO_PATHS = [
-  /^auth\/token\/(?:accessors\/?|revoke-orphan)$/u,
-  /^pki[^/]*\/root(?:\/sign-self-issued)?$/u,
-  /^sys\/(?:audit|config\/cors|leases|raw|remount|rotate(?:\/keyring|\/root)?|seal|step-down|reporting\/scan)$/u,
-  /^sys\/(?:audit|auth|raw|config\/(?:auditing|ui\/headers)|plugins\/(?:runtimes\/)?catalog|internal\/inspect)\//u,
-  /^sys\/(?:leases\/lookup|(?:leases\/)?revoke-(?:force|prefix)|storage\/raft\/snapshot-auto\/config)\//u,
-  /^sys\/(?:internal\/counters\/activity\/export|replication\/(?:reindex|.*primary\/secondary-token))$/u,
-];
-
-export function needsSudo(path: string): boolean {
-  return SUDO_PATHS.some((pattern) => pattern.test(path));
-}
 
 /** Describes how the deciding rules refuse a request with these parameter names; undefined if the names are allowed. */
 export function findParameterViolation(deciding: readonly Rule[], names: readonly string[]): string | undefined {

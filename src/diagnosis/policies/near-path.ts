@@ -12,10 +12,14 @@ export type SegmentDifference = {
   readonly nearness: number;
 };
 
-const MAX_SEGMENTS = 20;
+export const MAX_SEGMENTS = 20;
+
+/** Longer texts are not compared, because the cost grows faster than their length. */
+const MAX_LENGTH = { pattern: 2048, segment: 64 } as const;
 
 /** Undefined if the pattern and the path differ in more than one segment, or agree in none. */
 export function findSegmentDifference(pattern: string, path: string): SegmentDifference | undefined {
+  if (pattern.length > MAX_LENGTH.pattern) return undefined;
   const [own, given] = [pattern.split("/"), path.split("/")];
   if (own.length > MAX_SEGMENTS || own.length > given.length + 1) return undefined;
   const edits = Array.from({ length: own.length + 1 }, (_, index) => {
@@ -44,5 +48,5 @@ export function findSegmentDifference(pattern: string, path: string): SegmentDif
 export function isSlip({ written, wanted }: Omit<SegmentDifference, "nearness">): boolean {
   if (written === undefined || wanted === undefined || /[*{]/u.test(written)) return true;
   const [left, right] = [written.toLowerCase(), wanted.toLowerCase()];
-  return left === right || isTypo(left, right);
+  return left === right || (left.length <= MAX_LENGTH.segment && isTypo(left, right));
 }

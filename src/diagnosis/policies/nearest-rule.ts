@@ -1,8 +1,7 @@
-import { matches } from "./match-rules.ts";
-import { findSegmentDifference, isSlip, type SegmentDifference } from "./near-path.ts";
+import { findSegmentDifference, isSlip, MAX_SEGMENTS, type SegmentDifference } from "./near-path.ts";
 import { quote, quoteRule } from "./quote-policy.ts";
 import type { Rule } from "./rules.ts";
-import { TEMPLATE } from "./templates.ts";
+import { mayMatch } from "./templates.ts";
 
 export type NearestRule = {
   readonly rule: Rule;
@@ -11,11 +10,16 @@ export type NearestRule = {
   readonly isOfIdentity?: boolean;
 };
 
+/** Comparing a rule with a path is costly, so only this many are compared. */
+const MAX_COMPARED = 100;
+
 /** The rule that was probably meant for a path that no rule matches, and why that rule does not match. */
-export function findNearestRule(rules: readonly Rule[], path: string, hasEntity: boolean): NearestRule | undefined {
-  const meant = rules.find(
+export function findNearestRule(all: readonly Rule[], path: string, hasEntity: boolean): NearestRule | undefined {
+  const spellings = path.endsWith("/") ? [path, path.slice(0, -1)] : [path];
+  const meant = all.find(
     (rule) =>
-      (!rule.applies || rule.path.includes("{{")) && mayMatch({ pattern: rule.policy.namespace + rule.path }, path),
+      (!rule.applies || rule.path.includes("{{")) &&
+      spellings.some((each) => mayMatch(rule.policy.namespace + rule.path, each, { inOneSegment: true })),
   );
   if (meant !== undefined)
     return {
@@ -23,6 +27,7 @@ export function findNearestRule(rules: readonly Rule[], path: string, hasEntity:
       says: `The rule ${quoteRule(meant)} ${whyNot(meant, hasEntity)}.`,
       isOfIdentity: meant.path.includes("{{"),
     };
+  const rules = all.length > MAX_COMPARED ? mostAlike(all, path) : all;
   const [nearest] = rules
     .flatMap((rule) => {
       const difference = findSegmentDifference(rule.pattern, path);
@@ -38,10 +43,16 @@ export function findNearestRule(rules: readonly Rule[], path: string, hasEntity:
   return rule && { rule, says: `The nearest is ${quoteRule(rule)}.` };
 }
 
-/** Whether the pattern matches for some values of its unfilled templates. */
-export function mayMatch({ pattern }: Pick<Rule, "pattern">, path: string): boolean {
-  const open = pattern.replaceAll(TEMPLATE, "\0").replaceAll(/[^/]*\0[^/*]*(\*$)?/gu, (_, glob) => (glob ? "*" : "+"));
-  return matches(open, path) || matches(open, path.replace(/\/$/u, ""));
+/** The rules that have most of the path's segments. */
+function mostAlike(rules: readonly Rule[], path: string): readonly Rule[] {
+  const given = new Set([...path.split("/"), "+", "*"]);
+  const scoreOf = (pattern: string): number =>
+    pattern.split("/", MAX_SEGMENTS).reduce((sum, segment) => sum + (given.has(segment) ? 1 : -1), 0);
+  return rules
+    .map((rule) => ({ rule, score: scoreOf(rule.pattern) }))
+    .toSorted((left, right) => right.score - left.score)
+    .slice(0, MAX_COMPARED)
+    .map(({ rule }) => rule);
 }
 
 function whyNot({ missing, applies }: Rule, hasEntity: boolean): string {
@@ -60,7 +71,7 @@ function describe({ written, wanted }: SegmentDifference): string {
 
 function sharedSegments(pattern: string, path: string): number {
   const given = path.split("/");
-  return [...pattern.split("/"), undefined].findIndex(
+  return [...pattern.split("/", given.length), undefined].findIndex(
     (segment, index) => segment === undefined || segment !== given[index],
   );
 }

@@ -7,22 +7,56 @@ export type Identity = { readonly entity: Entity; readonly groups: readonly Grou
 /** The server drops a stanza whose template is `missing`. A template that is `unknown` stays unfilled in `path`. */
 export type FilledPath = { readonly path: string; readonly missing?: string; readonly unknown?: string };
 
-export const TEMPLATE = /\{\{(.*?)\}\}/gu;
-
 const UNKNOWN = Symbol("unknown");
 type Filling = string | undefined | typeof UNKNOWN;
 
 export function fillTemplates(written: string, identity: Identity): FilledPath {
   const unfilled: { missing?: string; unknown?: string } = {};
-  const path = written.replaceAll(TEMPLATE, (template, inner: string) => {
+  const path = replaceTemplates(written, (inner) => {
     const value = valueOf(inner.trim(), identity);
     // Whether a value may contain `*`, `+` or `/` depends on the server's version and settings, so such a value is
     // unknown.
     if (typeof value === "string" && !/[*+/]/u.test(value)) return value;
     unfilled[value === undefined ? "missing" : "unknown"] ??= inner.trim();
-    return template;
+    return `{{${inner}}}`;
   });
   return { path, ...unfilled };
+}
+
+/** Splits the text as the server does, which refuses a policy whose braces are not balanced. */
+function replaceTemplates(text: string, replace: (inner: string) => string): string {
+  if (!text.includes("{{")) return text;
+  return text
+    .split("{{")
+    .map((part, index) => {
+      const end = part.indexOf("}}");
+      if (index === 0) return part;
+      return end === -1 ? `{{${part}` : replace(part.slice(0, end)) + part.slice(end + 2);
+    })
+    .join("");
+}
+
+const ANY = "\0";
+
+/**
+ * Whether the pattern can match for some values of its unfilled templates. A value may span several segments, as the
+ * name of a Kubernetes service account does, unless `inOneSegment` is set.
+ */
+export function mayMatch(pattern: string, path: string, { inOneSegment = false } = {}): boolean {
+  const isPrefix = pattern.endsWith("*");
+  const segments = replaceTemplates(isPrefix ? pattern.slice(0, -1) : pattern, () => ANY).split("/");
+  if (inOneSegment && !isPrefix && segments.length !== path.split("/").length) return false;
+  const open = segments.map((segment) => (segment === "+" ? ANY : segment)).join("/") + (isPrefix ? ANY : "");
+  const [first = "", ...pieces] = open.split(ANY);
+  const last = pieces.pop();
+  if (last === undefined || !path.startsWith(first)) return path === open;
+  let position = first.length;
+  for (const piece of pieces) {
+    const found = path.indexOf(piece, position);
+    if (found === -1) return false;
+    position = found + piece.length;
+  }
+  return path.length - last.length >= position && path.endsWith(last);
 }
 
 function valueOf(name: string, identity: Identity): Filling {

@@ -9,6 +9,8 @@ import type { Lookup } from "./lookups.ts";
 export type WhyContext = {
   readonly now: Timestamp;
   readonly product: Product;
+  /** The version of the active node. */
+  readonly version: string | undefined;
   readonly activity: Activity;
   /** When records were last skipped; 0 if never. */
   readonly gapAt: Timestamp;

@@ -60,8 +60,10 @@ function examineDenial(failing: ExplainedFlow, request: Request, context: WhyCon
   const { parameters, policies, tokenNamespace, entity, role, difference } = first;
   const preferred = [...[change, ...others].flatMap((each) => (each && policyOf(each)) ?? []), flow.caller, role];
   const denial = { ...request, parameters, policies, tokenNamespace, entity, preferred };
-  const explain = (other: Partial<Denial>): DenialAccount =>
-    explainDenial({ ...denial, ...other }, { ...context, changes: context.activity.changes });
+  const explain = (other: Partial<Denial>): DenialAccount => {
+    const asked = { ...denial, ...other };
+    return explainDenial({ ...asked, mount: mountOf(flow, asked) }, { ...context, changes: context.activity.changes });
+  };
   const { verdict, facts, ...grant } = explain({});
   const meant = findMeantPath(failing, verdict, context);
   const elsewhere = { namespace: "", path: meant?.path ?? "", tokenNamespace: tokenNamespace ?? "" };
@@ -71,6 +73,12 @@ function examineDenial(failing: ExplainedFlow, request: Request, context: WhyCon
   if (lost.length > 0 && verdict !== "allowed" && explain({ policies: lost }).verdict === "allowed")
     return describeLostPolicy(failing, verdict === "unread" ? facts : []);
   return { facts, remedy: outweighsCause(verdict, cause) ? { ...grant, advice: DENIAL_ADVICE[verdict] } : undefined };
+}
+
+/** The mount that the audit log names for the flow, if that mount serves the request. */
+function mountOf({ mount, mountType }: ExplainedFlow["flow"], { namespace, path }: Request): Denial["mount"] {
+  const isServing = mountType !== "" && mount.length > namespace.length && (namespace + path).startsWith(mount);
+  return isServing ? { path: mount.slice(namespace.length), type: mountType } : undefined;
 }
 
 function describeLostPolicy({ first: { difference, entity } }: ExplainedFlow, more: readonly string[]): Finding {

@@ -13,7 +13,7 @@ import type { Remedy } from "./answer.ts";
 import type { WhyContext } from "./context.ts";
 import { within, type Looked } from "./lookups.ts";
 
-export type Denial = Omit<AclRequest, "product" | "hasEntity"> & {
+export type Denial = Omit<AclRequest, "product" | "version" | "hasEntity"> & {
   readonly policies: readonly string[];
   /** The namespace of the token's policies; undefined if the log has not shown the token being issued. */
   readonly tokenNamespace: string | undefined;
@@ -23,7 +23,9 @@ export type Denial = Omit<AclRequest, "product" | "hasEntity"> & {
   readonly preferred: readonly string[];
 };
 
-export type PolicyContext = Pick<WhyContext, "now" | "product" | "lookup"> & { readonly changes: readonly Change[] };
+export type PolicyContext = Pick<WhyContext, "now" | "product" | "version" | "lookup"> & {
+  readonly changes: readonly Change[];
+};
 
 export type DenialAccount = Omit<Remedy, "advice"> & {
   /** `unread`: a policy could not be read. `elsewhere`: the token is of another namespace. */
@@ -53,7 +55,7 @@ export function explainDenial(denial: Denial, context: PolicyContext): DenialAcc
   if (unread !== undefined) return { verdict: "unread", fixes: [], facts: describeUnread(unread, home, denial) };
   const policies = readings.flatMap(({ value }) => value ?? []);
   const missing = readings.filter(({ why }) => why === "not-found").map(({ name }) => name);
-  const request = { ...denial, product: context.product, hasEntity: denial.entity !== "" };
+  const request = { ...denial, product: context.product, version: context.version, hasEntity: denial.entity !== "" };
   const decision = evaluateRequest(
     rulesOf(policies, identityFor(policies, denial, home, context), context.now),
     request,

@@ -4,7 +4,7 @@ import { codeList } from "../audit/describe-change.ts";
 import { quote } from "../policies/quote-policy.ts";
 import type { WhyEntry } from "./answer.ts";
 import { DENIAL_ADVICE, explainDenial, type DenialAccount, type PolicyContext } from "./explain-denial.ts";
-import { findKvMismatch } from "./path-hints.ts";
+import { findKvMismatch, mountsOf } from "./path-hints.ts";
 
 export type PathQuestion = {
   readonly namespace: string;
@@ -22,8 +22,9 @@ export function explainPath(question: PathQuestion, context: Omit<PolicyContext,
   const typed = operation === "list" && !question.path.endsWith("/") ? `${question.path}/` : question.path;
   const mismatch = findKvMismatch({ ...question, path: typed }, context.lookup);
   const path = mismatch?.isCertain ? mismatch.path.slice(namespace.length) : typed;
+  const mount = mountsOf(namespace, path, context.lookup)?.find((each) => path.startsWith(each.path));
   const unknown = { entity: undefined, parameters: undefined, preferred: [] };
-  const denial = { ...question, ...unknown, path, tokenNamespace: namespace };
+  const denial = { ...question, ...unknown, path, mount, tokenNamespace: namespace };
   const { verdict, facts, stanza, fixes } = explainDenial(denial, { ...context, changes: [] });
   const may = { allowed: "may", unknown: "may or may not", unread: "may or may not" }[verdict as string] ?? "may not";
   const advice = {

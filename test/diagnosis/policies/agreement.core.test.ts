@@ -1,8 +1,8 @@
 /* The evaluator is held to the servers' own decisions. */
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
-import { needsSudo } from "../../../src/diagnosis/policies/limits.ts";
 import { findDecidingRules } from "../../../src/diagnosis/policies/match-rules.ts";
 import { mergeCapabilities, parsePolicy } from "../../../src/diagnosis/policies/parse-policy.ts";
+import { possibleReleases } from "../../../src/diagnosis/policies/releases.ts";
 import { rulesOf } from "../../../src/diagnosis/policies/rules.ts";
 import { entityById, groupById } from "../../../src/vault/endpoints/identity.ts";
 import { createDice } from "../../support/dice.ts";
@@ -51,6 +51,7 @@ describeOnBoth(["vault", "openbao"], "the policy evaluator", (product) => {
     const dice = createDice(1);
     const namespaces = product === "openbao" ? ["", "", "team/"] : [""];
     if (product === "openbao") await call("POST", "sys/namespaces/team");
+    const [release] = possibleReleases({ product, version: (await call("GET", "sys/health")).version });
     const [disagreements, granted] = [[], []];
     for (let round = 0; round < TOKENS; round++) {
       const namespace = dice.pick(namespaces);
@@ -73,7 +74,9 @@ describeOnBoth(["vault", "openbao"], "the policy evaluator", (product) => {
       const rules = rulesOf(policies, hasEntity ? identity : "none", Date.now()).filter(({ applies }) => applies);
       for (const path of paths) {
         // The capabilities endpoint evaluates every path as if it were a LIST request.
-        const held = mergeCapabilities(findDecidingRules(rules, { path: namespace + path, isList: true, product }));
+        const held = mergeCapabilities(
+          findDecidingRules(rules, { path: namespace + path, operation: "list", release }),
+        );
         const [ours, theirs] = [held.length === 0 ? ["deny"] : held, data[path]].map((each) => each.toSorted().join());
         if (ours !== theirs) disagreements.push({ path, ours, theirs, hasEntity, sources });
         if (theirs !== "deny") granted.push(path);
@@ -82,16 +85,5 @@ describeOnBoth(["vault", "openbao"], "the policy evaluator", (product) => {
 
     expect(disagreements.slice(0, 3)).toEqual([]);
     expect(granted.length).toBeGreaterThan(1000);
-  });
-
-  it("knows which paths need sudo", async () => {
-    await call("POST", "sys/mounts/pki", { type: "pki" });
-    const { paths } = await call("GET", "sys/internal/specs/openapi");
-    const wrong = Object.entries(paths).flatMap(([path, { "x-vault-sudo": isProtected = false }]) =>
-      needsSudo(path.slice(1).replaceAll(/\{\w+\}/gu, "x")) === isProtected ? [] : `${path} ${isProtected}`,
-    );
-
-    // OpenBao requires sudo for these three paths without listing them as root-protected.
-    expect(wrong.filter((each) => !/(?:revoke-orphan|seal|step-down) false$/u.test(each))).toEqual([]);
   });
 });

@@ -1,6 +1,7 @@
 import { DIAGNOSIS_POLICY } from "../../../src/diagnosis/diagnosis.ts";
 import { outcomes } from "../../../src/diagnosis/facts/outcomes.ts";
 import { findDecidingRules } from "../../../src/diagnosis/policies/match-rules.ts";
+import { possibleReleases } from "../../../src/diagnosis/policies/releases.ts";
 import { mergePolicy, type PolicyRule } from "../../../src/lib/vault-policy.ts";
 
 /**
@@ -26,8 +27,9 @@ export function evaluatePolicy(declared: readonly PolicyRule[], needed: readonly
 }
 
 function ruleFor(declared: readonly PolicyRule[], path: string): PolicyRule | undefined {
+  const [release] = possibleReleases({ product: "vault", version: "1.21.4" });
   const rules = declared.map((rule) => ({ ...rule, pattern: rule.path }));
-  return findDecidingRules(rules, { path, isList: false, product: "vault" })[0];
+  return findDecidingRules(rules, { path, operation: "read", release })[0];
 }
 
 /**

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { evaluateRequest, renderStanza } from "../../../../src/diagnosis/policies/evaluate-request.ts";
 import { findDecidingRules } from "../../../../src/diagnosis/policies/match-rules.ts";
 import { mergeCapabilities, parsePolicy } from "../../../../src/diagnosis/policies/parse-policy.ts";
+import { possibleReleases } from "../../../../src/diagnosis/policies/releases.ts";
 import { rulesOf } from "../../../../src/diagnosis/policies/rules.ts";
 import { randomPath, randomPolicy } from "../../../diagnosis/policies/random-policies.ts";
 import { fuzzerOf } from "../fuzz.ts";
@@ -27,6 +28,8 @@ const DICTIONARY = [
   "\\U7fffffff",
 ];
 
+const SERVER = { product: "vault", version: "1.21.4" } as const;
+
 const rulesIn = (...sources: readonly string[]) =>
   rulesOf(
     sources.map((source) => ({ ...parsePolicy(source), name: "p", namespace: "" })),
@@ -47,7 +50,7 @@ export const policy = fuzzerOf({
   },
   read: ({ source, path, operation }) => {
     if (parsePolicy(source) === undefined) return false;
-    const request = { product: "vault", namespace: "", path, operation, parameters: [], hasEntity: false } as const;
+    const request = { ...SERVER, namespace: "", path, operation, parameters: [], hasEntity: false } as const;
     const { facts, grant } = evaluateRequest(rulesIn(source), request);
     for (const fact of facts)
       assert.match(fact.replaceAll(/`[^`\n]*`/gu, ""), /^[\w .,'()]*$/u, "a policy's text left its span");
@@ -57,7 +60,7 @@ export const policy = fuzzerOf({
       mergeCapabilities(
         findDecidingRules(
           rulesIn(...sources).filter(({ applies }) => applies),
-          { path, isList: false, product: "vault" },
+          { path, operation, release: possibleReleases(SERVER)[0] },
         ),
       );
     const gained = heldWith(source, stanza).filter((capability) => !heldWith(source).includes(capability));
