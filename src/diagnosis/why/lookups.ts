@@ -119,8 +119,8 @@ export class Lookups {
   }
 }
 
-function keyOf({ namespace, path, question }: Endpoint<unknown>): string {
-  return JSON.stringify([namespace, path, question]);
+function keyOf({ namespace, path, query, question }: Endpoint<unknown>): string {
+  return JSON.stringify([namespace, path, query, question]);
 }
 
 function folderOf({ namespace, path }: Endpoint<unknown>): string {

@@ -19,7 +19,9 @@ export function mountTypes({ namespace }: SecretPrefix): Endpoint<Readonly<Recor
   return { path, token: "read", response: enveloped(z.record(z.string(), MountType)) };
 }
 
-function metadataPath({ namespace, mount }: SecretPrefix, path: string): string {
+type KvMount = Pick<SecretPrefix, "namespace" | "mount">;
+
+function metadataPath({ namespace, mount }: KvMount, path: string): string {
   return `${namespace}${mount}metadata/${path}`;
 }
 
@@ -52,7 +54,7 @@ const CURRENT_VERSION = enveloped(Metadata);
  * `GET <mount>/metadata/<path>` (`read`): undefined if the current version was destroyed, or there never was one. The
  * secret's own `updated_time` is of no use, because an edit of its metadata moves it.
  */
-export function currentVersion(prefix: SecretPrefix, path: string): Endpoint<SecretVersion | undefined> {
+export function currentVersion(prefix: KvMount, path: string): Endpoint<SecretVersion | undefined> {
   return { path: escapePath(metadataPath(prefix, path)), token: "read", response: CURRENT_VERSION };
 }
 
