@@ -4,6 +4,7 @@ import type { HttpSettings } from "../lib/http-settings.ts";
 import { parseJson } from "../lib/json.ts";
 import { parseUntrusted } from "../lib/parse-untrusted.ts";
 import { redact } from "../lib/secret.ts";
+import { trimTrailingSlashes } from "../lib/slashes.ts";
 import { explainStatus } from "../lib/wire/explain-status.ts";
 import {
   createServiceClient,
@@ -108,7 +109,7 @@ type AttemptResult<T> = { readonly value: T } | FailedAttempt;
 
 /** Starts with the address that responded last, so that an unreachable member costs its timeout only once. */
 function createFailover(options: AlertmanagerClientOptions, client: ServiceClient) {
-  let urls = options.urls.map((url) => url.replace(/\/+$/u, ""));
+  let urls = options.urls.map(trimTrailingSlashes);
   return async <T>(call: Call<T>): Promise<AttemptResult<T>> => {
     const whys: string[] = [];
     let last: FailedAttempt = { reason: "unreachable", why: "", hadNoEffect: true };

@@ -4,6 +4,7 @@ import { FailureError, type FailureReason } from "../lib/failure.ts";
 import type { HttpSettings } from "../lib/http-settings.ts";
 import { isRecord, parseJson } from "../lib/json.ts";
 import { parseUntrusted } from "../lib/parse-untrusted.ts";
+import { trimTrailingSlashes } from "../lib/slashes.ts";
 import { explainStatus } from "../lib/wire/explain-status.ts";
 import {
   createServiceClient,
@@ -36,7 +37,7 @@ const ADVICE = { slow: "ask for less, or see whether it is overloaded", "too-lar
 /** Also works with Thanos, Mimir and VictoriaMetrics. */
 export function createPrometheusClient(options: PrometheusOptions): PrometheusClient {
   const { timeoutMs, maxBytes = MAX_BYTES, environment, logger } = options;
-  const base = options.url.replace(/\/+$/u, "");
+  const base = trimTrailingSlashes(options.url);
   const client = createServiceClient(options, { section: "prometheus", environment, logger, advice: ADVICE });
   const failure = ({ reason, why }: FailureExplanation, retryable = RETRYABLE.has(reason)): FailureError =>
     new FailureError({ reason, retryable, message: `cannot ask Prometheus at ${base}: ${why}` });

@@ -32,7 +32,7 @@ const UNIT_MS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604
 const Duration = z
   .string()
   .transform((text) =>
-    [...text.matchAll(/(\d+)(ms|[smhdwy])/gu)].reduce(
+    [...text.matchAll(/(?<!\d)(\d+)(ms|[smhdwy])/gu)].reduce(
       (sum, [, count, unit]) => sum + Number(count) * UNIT_MS[unit as keyof typeof UNIT_MS],
       0,
     ),

@@ -17,7 +17,7 @@ export type Severity = (typeof SEVERITIES)[number];
  * A number in a rule's expression that people may change: `> 50000 # threshold leases: Leases of one cluster.` The
  * chart's template looks for the same mark.
  */
-export const THRESHOLD = /(?<value>\d[\d.]*) # threshold (?<name>\w+): (?<help>.*)/gu;
+export const THRESHOLD = /(?<![\d.])(?<value>\d[\d.]*) # threshold (?<name>\w+): (?<help>.*)/gu;
 
 export type Threshold = { readonly name: string; readonly value: number; readonly help: string };
 

@@ -1,6 +1,7 @@
 import { isMap, parseDocument, visit, type YAMLMap } from "yaml";
 import { parseDuration } from "../lib/duration.ts";
 import { suggestion } from "../lib/nearest.ts";
+import { trimTrailingSlashes } from "../lib/slashes.ts";
 import { rulesOf, THRESHOLD, type RuleFile, type Severity } from "./rule-files.ts";
 
 /** Changes to the shipped rules. The chart's `prometheusRule` has the same `thresholds` and `alerts`. */
@@ -81,7 +82,7 @@ function tuneRule(rule: YAMLMap, { thresholds = {}, alerts = {}, speed = 1, exte
 /** The chart's template writes the same text. A string of JSON is also one of Go's templates. */
 function setLinkBase(rule: YAMLMap, externalUrl: string): void {
   const path = ["annotations", "runbook_url"];
-  const base = `{{ or $externalLabels.sealwatch_url ${JSON.stringify(externalUrl.replace(/\/+$/u, ""))} }}`;
+  const base = `{{ or $externalLabels.sealwatch_url ${JSON.stringify(trimTrailingSlashes(externalUrl))} }}`;
   rule.setIn(
     path,
     String(rule.getIn(path)).replace(LINK_BASE, () => base),

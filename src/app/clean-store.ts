@@ -141,7 +141,7 @@ async function cleanDiagnoses({ diagnoses }: Store): Promise<readonly string[]> 
     const stored = parseJson(memory);
     if (!isRecord(stored) || !isRecord(stored["since"])) continue;
     const since = Object.fromEntries(
-      Object.entries(stored["since"]).map(([key, at]) => [key.replace(/\S+\/$/u, cleanMount), at]),
+      Object.entries(stored["since"]).map(([key, at]) => [key.replace(/(?<!\S)\S+\/$/u, cleanMount), at]),
     );
     if (JSON.stringify(since) === JSON.stringify(stored["since"])) continue;
     await diagnoses.save(cluster, JSON.stringify({ ...stored, since }));

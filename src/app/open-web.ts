@@ -8,6 +8,7 @@ import { usedCollectors } from "../exporter/modules.ts";
 import { createIncidents } from "../incidents/read-incidents.ts";
 import { cacheFirstSuccess } from "../lib/cache.ts";
 import { siteOf, type Site } from "../lib/site.ts";
+import { trimTrailingSlashes } from "../lib/slashes.ts";
 import { shortagesOf } from "../runs/engine/approver-shortage.ts";
 import { createClusterReader } from "../web/cluster-reader.ts";
 import { createMeasure } from "../web/measure.ts";
@@ -29,7 +30,7 @@ type OpenWeb = { readonly router: Router; readonly mayRead: (request: Request) =
 /** The pages and, if people can sign in, the API and the MCP endpoint. `address` is where the server listens. */
 export async function openWeb(context: WebContext, address: string): Promise<OpenWeb> {
   const { config, env, reloadable, store, runs, logger, parts, schedules } = context;
-  const publicUrl = (config.externalUrl ?? address).replace(/\/+$/u, "");
+  const publicUrl = trimTrailingSlashes(config.externalUrl ?? address);
   const signIn = config.signIn && (await import("./open-sign-in.ts")).openSignIn(context, config.signIn, publicUrl);
   const sources = sourcesOf(context);
   const exportRun: ExportRun = async (runId, format, audience) =>

@@ -162,7 +162,7 @@ export function createValueFinder({ plain, hashes }: SearchValues): (record: Aud
  * Matches a JSON string, with its colon if it names a field. A string that was cut matches too, so that no text is
  * scanned twice.
  */
-const JSON_STRING = /"([^"\\]*(?:\\.[^"\\]*)*)(")?(\s*:)?/gsu;
+const JSON_STRING = /"([^"\\]*(?:\\.[^"\\]*)*)(?:(")(\s*:)?)?/gsu;
 
 /** Scans the line instead of parsing it, because it may be cut or have a prefix. */
 function stringValuesOf(text: string): readonly string[] {

@@ -25,7 +25,7 @@ export function showName(name: string): string {
  */
 export function showDisplayName({ displayName, entityId }: NamedToken): string {
   const isSubject =
-    entityId !== "" && /^[\w-]*(?:oidc|jwt)[\w|.@-]+$/u.test(displayName) && !displayName.startsWith("token");
+    entityId !== "" && /^(?=[\w-]*?(?:oidc|jwt).)[\w|.@-]+$/u.test(displayName) && !displayName.startsWith("token");
   const isSafe =
     isSubject && findSecret(displayName) === undefined && findRandomText(displayName, SHARE_LENGTH).length === 0;
   return isSafe && !/[\da-f]{64}/iu.test(displayName) ? displayName : showName(displayName);

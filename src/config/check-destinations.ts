@@ -1,4 +1,5 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
+import { trimTrailingSlashes } from "../lib/slashes.ts";
 import { configError, type ConfigProblem } from "./check-config.ts";
 import type { Backup } from "./sections/backup/backup.ts";
 import { verifyBudget } from "./sections/backup/verify.ts";
@@ -79,5 +80,5 @@ function rangeOf({ directory, prefix = "", s3, gcs, azure, suffix, otherSuffix }
   if (s3 !== undefined) return range(["s3", s3.endpoint, s3.bucket], s3.prefix);
   if (gcs !== undefined) return range(["gcs", gcs.endpoint, gcs.bucket], gcs.prefix);
   if (azure !== undefined) return range(["azure", azure.endpoint, azure.account, azure.container], azure.prefix);
-  return directory === undefined ? undefined : range([directory.replace(/\/+$/u, "")], prefix);
+  return directory === undefined ? undefined : range([trimTrailingSlashes(directory)], prefix);
 }

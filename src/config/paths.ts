@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import type { DocumentPath } from "../lib/document/positions.ts";
+import { trimTrailingSlashes } from "../lib/slashes.ts";
 import type { ConfigProblem } from "./check-config.ts";
 import type { Environment } from "./environment.ts";
 import type { ConfigReaders } from "./readers.ts";
@@ -145,7 +146,9 @@ async function defaultStorePath(context: StorePathContext): Promise<ChosenPath> 
  */
 function fileNameOf({ file, address }: StorePathContext): string {
   const owner = [file === undefined ? "" : resolve(file), address === undefined ? "" : new URL(address).href];
-  const digest = createHash("sha256").update(owner.join("\n").replace(/\/+$/u, "")).digest("hex");
+  const digest = createHash("sha256")
+    .update(trimTrailingSlashes(owner.join("\n")))
+    .digest("hex");
   return `store-${digest.slice(0, 12)}.db`;
 }
 

@@ -59,7 +59,7 @@ export function pastQuote(text: LogText): LogText {
 function pastTense(text: string): string {
   let previous = "";
   return FORECASTS.reduce((rest, [present, past]) => rest.replace(present, past), text).replaceAll(
-    /`[^`]*`|[^\s,`]+?(?=\.?(?:[\s,`]|$))/gu,
+    /`[^`]*`|(?<![^\s,`])[^\s,`]+?(?=\.?(?:[\s,`]|$))/gu,
     (word) => {
       const past = BEFORE_NO_VERB.has(previous) ? undefined : PAST.get(word);
       previous = word;

@@ -1,10 +1,12 @@
+import { trimTrailingSlashes } from "./slashes.ts";
+
 /**
  * The part of an address before `/v1/`, without a trailing slash or a default port. The path counts, because behind one
  * proxy only the path tells nodes apart.
  */
 export function apiBaseOf(address: string): string {
   const url = URL.parse(address);
-  return url === null ? address : `${url.origin}${url.pathname.replace(/\/+$/u, "")}`;
+  return url === null ? address : `${url.origin}${trimTrailingSlashes(url.pathname)}`;
 }
 
 export function sameServer(left: string, right: string): boolean {

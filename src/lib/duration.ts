@@ -1,6 +1,6 @@
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 const WHOLE = /^(?:\d+(?:ms|s|m|h|d))+$/u;
-const PART = /(?<amount>\d+)(?<unit>ms|s|m|h|d)/gu;
+const PART = /(?<!\d)(?<amount>\d+)(?<unit>ms|s|m|h|d)/gu;
 
 /** Reads "90s", "1h30m" or "7d" as milliseconds; gives undefined for anything else. */
 export function parseDuration(text: string): number | undefined {

@@ -165,7 +165,7 @@ function urlPasswordLength(rest: string, { groups }: RegExpExecArray): number {
   return lengthToHost(head) ?? Math.max(lengthOf(INVALID_PORT, head), bareLength(rest, undefined));
 }
 
-const ADDRESS_END = new RegExp(String.raw`(?<=@[^\s@]*[\w/)\]])(?:${CLOSING}|: )|:\/\/|$`, "u");
+const ADDRESS_END = new RegExp(String.raw`(?<=@[^\s@]{0,${WINDOW}}[\w/)\]])(?:${CLOSING}|: )|:\/\/|$`, "u");
 
 /** The last "@" counts, because a password may hold others. */
 function lengthToHost(head: string): number | undefined {
@@ -181,7 +181,7 @@ const DSN_HOST = /^@(?:[\w-]*\(|\/|[\w.-]+:\d+\/|[\w.-]+\/\w)/u;
 function dsnPasswordLength(rest: string, { 0: user }: RegExpExecArray): number {
   const head = rest.slice(0, WINDOW);
   // An IAM token is longer than the window.
-  const length = lengthToHost(head) ?? lengthOf(/^[^\s:]+(?::\d+[^\s:]+)?(?=@tcp\()/u, user.endsWith(":") ? rest : "");
+  const length = lengthToHost(head) ?? lengthOf(/^[^\s:]+(?::\d[^\s:]+)?(?=@tcp\()/u, user.endsWith(":") ? rest : "");
   const [password, host] = [rest.slice(0, length), head.slice(length)];
   // These are not credentials: an image, a Go module, a host with its port, or a label before the connection string.
   if (/^@(?:sha256:|v\d+\.)/u.test(host) || /^\d{1,5}\W? |:\/\/|: \S*\w[:/]/u.test(password)) return 0;

@@ -1,5 +1,5 @@
 /** HCL's comments, heredocs, strings, words and brackets. */
-const TOKEN = /#.*|\/\/.*|\/\*[^]*?\*\/|<<-?(\w+)\n[^]*?\n\s*\1\b|"(?:[^"\\]|\\.)*"|[\w.-]+|[{}[\]=]/gu;
+const TOKEN = /#.*|\/\/.*|\/\*[^]*?\*\/|<<-?(\w+)\n[^]*?\n[ \t]*\1\b|"(?:[^"\\]|\\.)*"|[\w.-]+|[{}[\]=]/gu;
 
 /** Without comments. */
 export function hclTokens(text: string): readonly string[] {

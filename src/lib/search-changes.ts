@@ -75,5 +75,5 @@ function inTurns<T>(items: readonly T[], keyOf: (item: T) => string): readonly T
 
 /** Paths that differ only in numbers and ids are alike. */
 function routineOf({ caller, operation, path }: Write): string {
-  return `${caller}\n${operation === "delete"}\n${path.replaceAll(/[\da-f-]*\d[\da-f-]*/gu, "#")}`;
+  return `${caller}\n${operation === "delete"}\n${path.replaceAll(/(?<![\da-f-])[a-f-]*\d[\da-f-]*/gu, "#")}`;
 }

@@ -83,7 +83,7 @@ export function seriesNames(labels: readonly string[]): readonly string[] {
   });
 }
 
-const PAIR = /(?<name>[\w:]+)=(?<value>"(?:[^"\\]|\\.)*")/gu;
+const PAIR = /(?<![\w:])(?<name>[\w:]+)=(?<value>"(?:[^"\\]|\\.)*")/gu;
 
 /** The check writes each value as a JSON string. A label that was truncated is left out. */
 function parseLabels(text: string): ReadonlyMap<string, string> {

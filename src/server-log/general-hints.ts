@@ -9,7 +9,7 @@ type FailureKind = "denied" | "throttled" | "missing" | "unreachable";
 const FAILURES: readonly (readonly [FailureKind, RegExp])[] = [
   [
     "denied",
-    /denied|forbidden|unauthori[sz]ed|not (?:authori[sz]ed|permitted)|authentication failed|(?:invalid|expired) ?(?:\w+ )?token|no ?(?:valid )?credential|code:? 40[13]\b/iu,
+    /denied|forbidden|unauthori[sz]ed|not (?:authori[sz]ed|permitted)|authentication failed|(?:invalid|expired) ?(?:\w{1,40} )?token|no ?(?:valid )?credential|code:? 40[13]\b/iu,
   ],
   ["throttled", /throttl|rate (?:limit|exceeded)|too many requests|throughput ?exceeded|code:? 429\b/iu],
   ["missing", /no such file|does not exist/iu],

@@ -29,7 +29,7 @@ const KINDS: readonly (readonly [PlainKind, RegExp])[] = [
   ["ignored", /^(?:\S+\.service: |(?:Start(?:ed|ing)|Stopp(?:ed|ing)|Reload(?:ed|ing)|Failed to start) \S|-- )/u],
   ["exit", /^(?:error|fatal)\b(?!\()/iu],
   // The frames of a stack, and the rows of the banner.
-  ["ignored", /^(?:\s|goroutine \d|created by |\[signal |exit status \d|[\w./@*()[\]{}-]+\(.*\)$)/u],
+  ["ignored", /^(?:\s|goroutine \d|created by |\[signal |exit status \d|[\w./@*()[\]{}-][\w./@*)[\]{}-]*\(.*\)$)/u],
   ["unreadable", /(?:\[|\blevel=)(?:trace|debug|info)\b|@level\b|\0/iu],
 ];
 

@@ -4,7 +4,7 @@ export type ErrorSubject = "mount" | "kms" | "file" | "peer" | "storage" | "node
 /** The first match decides. The matched text consists of a logger's name, a message and its error. */
 const SUBJECTS: readonly (readonly [ErrorSubject, RegExp])[] = [
   ["mount", /^(?:(?:auth|secrets)[.:]|rollback:|expiration: failed to revoke|core: login )/u],
-  ["file", /(?:^|[: "])(?:open|read|write|mkdir|l?stat|sync|rename|remove|chmod|chown) \S*\/\S*: /u],
+  ["file", /(?:^|[: "])(?:open|read|write|mkdir|l?stat|sync|rename|remove|chmod|chown) [^\s/]*\/\S*: /u],
   [
     "kms",
     /seal config|auto-?(?:un)?seal|^seal[.:]|stored (?:unseal )?keys|kms|transit\/|key ?vault|pkcs ?#?11|\bhsm\b/iu,

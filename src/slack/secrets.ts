@@ -20,7 +20,7 @@ const SECRET_PATTERNS: readonly SecretPattern[] = [
   { kind: "Slack token", form: /\bx(?:ox[a-eoprs]|app)-[\w-]{8,}/gu, counts: (match) => /\d/u.test(match) },
   { kind: "sealwatch token", form: /\bswp_[\w-]{43}/gu, counts: () => true },
   { kind: "Slack hook", form: /\bhooks\.slack\.com\/[a-z]+\/[\w/-]{20,}/gu, counts: () => true },
-  { kind: "JWT", form: /\beyJ[\w-]{8,}\.eyJ[\w-]{8,}\.[\w-]+/gu, counts: () => true },
+  { kind: "JWT", form: /\beyJ(?<!\beyJ[\w-]*?eyJ)[\w-]{8,}\.eyJ[\w-]{8,}\.[\w-]+/gu, counts: () => true },
   // 33 bytes: one of several key shares. No digest has that length.
   { kind: "key share", form: /(?<![\w+/-])[A-Za-z0-9+/]{44}(?![\w+/=-])/gu, counts: isRandom },
   { kind: "key share", form: /(?<![\w+/-])(?<!sha256:)[0-9a-f]{66}(?![\w+/=-])/giu, counts: () => true },

@@ -120,9 +120,9 @@ const UNITS_MS: Readonly<Record<string, number>> = {
   h: 3_600_000,
 };
 
-const WHOLE = /^[+-]?(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$/u;
+const WHOLE = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$/u;
 
-const PART = /(?<amount>[\d.]+)(?<unit>ns|us|µs|μs|ms|s|m|h)/gu;
+const PART = /(?<![\d.])(?<amount>[\d.]+)(?<unit>ns|us|µs|μs|ms|s|m|h)/gu;
 
 /** Parses a Go duration ("1.2s", "24h0m0s", "920.007ms") into milliseconds; undefined for anything else. */
 export function parseGoDuration(text: string): number | undefined {

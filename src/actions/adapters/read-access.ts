@@ -3,6 +3,7 @@ import type { SecretSource } from "../../config/sections/values.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import { readSecret, readToken, type SecretEnvironment } from "../../lib/files/read-secret.ts";
 import { createReloadingTls } from "../../lib/files/tls-files.ts";
+import { trimSlashes } from "../../lib/slashes.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
@@ -38,7 +39,7 @@ function originOf(entry: Entry): TokenOrigin {
   if (secret === undefined) return { kind: "none", file: "", variable: "", mount: "", role: "" };
   const source = "file" in secret ? { file: secret.file, variable: "" } : { file: "", variable: secret.env };
   if (auth === undefined) return { kind: "token", ...source, mount: "", role: "" };
-  const mount = auth.mount.replaceAll(/^\/+|\/+$/gu, "");
+  const mount = trimSlashes(auth.mount);
   return { kind: auth.method, ...source, mount, role: auth.method === "approle" ? "" : (auth.role ?? "") };
 }
 

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
+import { trimSlashes } from "../../lib/slashes.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { auditDeviceRemoval, declaredAuditDevices, sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
 import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
@@ -35,7 +36,7 @@ export const auditDisable = defineAction({
   policy: [...AUDIT_WRITES_POLICY, { path: "sys/config/state/sanitized", capabilities: ["read"] }],
   grants: [{ path: "sys/audit/*", capabilities: ["delete", "sudo"] }],
   explain: ({ device }) => ({
-    call: `DELETE sys/audit/${bare(device)} on the active node`,
+    call: `DELETE sys/audit/${trimSlashes(device)} on the active node`,
     cost: `EVIDENCE IS LOST: nothing is written to ${device} any more, and its HMAC salt is gone, so its log can never again be matched with a token, an accessor or a secret.`,
     proof: `sys/audit does not list ${device}.`,
   }),
@@ -50,10 +51,13 @@ export const auditDisable = defineAction({
       throw refusedCall(`cannot disable ${device}: it is the only audit device; enable another first`);
     const [unshared] = await readSharedFacts(context, device, devices);
     if (unshared !== undefined) throw refusedCall(`cannot disable ${device}: ${unshared.text}`);
-    await active.change(auditDeviceRemoval(bare(device)), await auditedCall(context, { signal: context.signal }));
-    return { disabled: bare(device) };
+    await active.change(
+      auditDeviceRemoval(trimSlashes(device)),
+      await auditedCall(context, { signal: context.signal }),
+    );
+    return { disabled: trimSlashes(device) };
   },
-  manualCommand: async (context, { device }) => await cliCommand(context, "audit disable", [bare(device)]),
+  manualCommand: async (context, { device }) => await cliCommand(context, "audit disable", [trimSlashes(device)]),
   probe: async (context, { device }) => await orUnknown(context, async () => await probeDevices(context, device)),
   readWithinMs: AUDIT_WRITES_MS,
   // Four requests: log in, mint the token, list the devices, disable one.
@@ -64,7 +68,7 @@ export const auditDisable = defineAction({
 });
 
 async function readFacts(context: ActionContext, active: VaultNode, device: string): Promise<readonly Precondition[]> {
-  const call: PolicyRule = { path: `sys/audit/${bare(device)}`, capabilities: ["delete", "sudo"] };
+  const call: PolicyRule = { path: `sys/audit/${trimSlashes(device)}`, capabilities: ["delete", "sudo"] };
   const [counted, declared, writes, permitted] = await Promise.all([
     readAuditWrites(context, active),
     readDeclared(context, active),
@@ -156,7 +160,7 @@ function declaredFact(device: string, declared: readonly string[] | undefined): 
       value: "unseen",
       text: "could not check whether the server's configuration file declares it; if it does, the call will be refused",
     };
-  const inFile = declared.some((path) => bare(path) === bare(device));
+  const inFile = declared.some((path) => trimSlashes(path) === trimSlashes(device));
   const text = inFile
     ? `the server's configuration file declares ${device}, so OpenBao refuses the call: remove it from the file on every node and send SIGHUP`
     : `no configuration file declares ${device}`;
@@ -194,9 +198,5 @@ async function readsAudited(context: ActionContext, active: VaultNode): Promise<
 }
 
 function isCalled(device: string) {
-  return ({ path }: AuditDevice): boolean => bare(path) === bare(device);
-}
-
-function bare(path: string): string {
-  return path.replace(/\/$/u, "");
+  return ({ path }: AuditDevice): boolean => trimSlashes(path) === trimSlashes(device);
 }

@@ -3,6 +3,7 @@ import type { LeaseLocation } from "../../diagnosis/leases/list-leases.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import { parseJson } from "../../lib/json.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
+import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import { withChildNamespaces } from "../../lib/vault-policy.ts";
 import { leaseById, leasesLookup, type Lease } from "../../vault/endpoints/leases.ts";
 import { MOUNTS_POLICY, readMounts } from "../../vault/endpoints/mounts.ts";
@@ -27,7 +28,7 @@ const AMBIGUOUS_PREFIX = /^\/|\/\/|(?:^|\/)\.{1,2}(?:\/|$)|[\s*+?#%\\\p{Cc}]/u;
 
 /** Adds exactly one trailing slash, as in Vault's lists of leases. */
 export function canonicalPrefix(prefix: string): string {
-  return `${prefix.replace(/\/+$/u, "")}/`;
+  return `${trimTrailingSlashes(prefix)}/`;
 }
 
 /**
@@ -199,7 +200,7 @@ export type LeaseList = {
 };
 
 const LeaseListResponse = z.object({ data: z.object({ keys: z.array(z.string()) }) });
-const KEY = /"(?:[^"\\]|\\.)*"(?=\s*[,\]])/gu;
+const KEY = /(?<!\\)"(?:[^"\\]|\\.)*"(?=\s*[,\]])/gu;
 
 /**
  * Reads up to 5 MB of a list of leases; throws `invalid-answer` if it is not a list. Stopping early closes the

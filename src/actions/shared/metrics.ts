@@ -9,7 +9,7 @@ import { readSamples, type PageSample } from "../../vault/telemetry/read-samples
 /** A metric's name and required label values. As in PromQL, an empty value matches an absent label. */
 type MetricSelector = { readonly name: string; readonly labels: Readonly<Record<string, string>> };
 
-const LABEL = /(?<name>[a-zA-Z_]\w*)="(?<value>(?:[^"\\]|\\.)*)"/gu;
+const LABEL = /(?<!\w)(?<name>[a-zA-Z_]\w*)="(?<value>(?:[^"\\]|\\.)*)"/gu;
 
 /** The values of the selected samples, including NaN and infinities. `vault_` in the name stands for any prefix. */
 export async function readMetricSamples(

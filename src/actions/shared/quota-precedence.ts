@@ -1,8 +1,9 @@
+import { trimSlashes } from "../../lib/slashes.ts";
 import { exemptPaths, rateLimitQuota, rateLimitQuotas, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
 import { ifFound, nodeRead, unlessFailed } from "./calls.ts";
-import { bare, describeQuota, effectiveInterval } from "./quotas.ts";
+import { describeQuota, effectiveInterval } from "./quotas.ts";
 
 /** The conflicts that keep a quota from taking effect, each entry described for people. */
 export type QuotaConflicts = {
@@ -27,9 +28,10 @@ export async function readQuotaConflicts(
   ]);
   const describe = (matches: (other: RateLimitQuota) => boolean): string[] =>
     others.filter(matches).map((other) => `the quota ${other.name} (${describeQuota(other)})`);
-  const collides = ({ path, role }: RateLimitQuota): boolean => role === undefined && bare(path) === bare(quota.path);
+  const collides = ({ path, role }: RateLimitQuota): boolean =>
+    role === undefined && trimSlashes(path) === trimSlashes(quota.path);
   // Every server exempts a few paths of `sys/` from a global quota.
-  const exempted = bare(quota.path) === "" ? [] : exempt.filter((path) => overlaps(path, quota.path));
+  const exempted = trimSlashes(quota.path) === "" ? [] : exempt.filter((path) => overlaps(path, quota.path));
   return {
     collisions: describe(collides),
     overrides: [
@@ -56,7 +58,7 @@ async function readOtherQuotas(context: ActionContext, active: VaultNode, own: s
 
 /** A role's quota names only its auth mount, but outranks every quota on a login path. */
 function isMoreSpecific(other: RateLimitQuota, { path }: RateLimitQuota): boolean {
-  return other.role === undefined ? covers(path, other.path) : overlaps(path, `${bare(other.path)}/login`);
+  return other.role === undefined ? covers(path, other.path) : overlaps(path, `${trimSlashes(other.path)}/login`);
 }
 
 function allowsMore(other: RateLimitQuota, quota: RateLimitQuota): boolean {
@@ -68,7 +70,7 @@ function overlaps(left: string, right: string): boolean {
 }
 
 function covers(outer: string, inner: string): boolean {
-  const pattern = bare(outer);
-  if (pattern.endsWith("*")) return bare(inner).startsWith(pattern.slice(0, -1));
-  return pattern === "" || `${bare(inner)}/`.startsWith(`${pattern}/`);
+  const pattern = trimSlashes(outer);
+  if (pattern.endsWith("*")) return trimSlashes(inner).startsWith(pattern.slice(0, -1));
+  return pattern === "" || `${trimSlashes(inner)}/`.startsWith(`${pattern}/`);
 }

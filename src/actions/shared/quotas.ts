@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { trimSlashes } from "../../lib/slashes.ts";
 import { rateLimitQuota, rateLimitQuotas, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
@@ -43,15 +44,11 @@ export function isSameQuota(left: RateLimitQuota, right: RateLimitQuota): boolea
     left.rate === right.rate &&
     left.role === right.role &&
     left.intervalSeconds === right.intervalSeconds &&
-    bare(left.path) === bare(right.path)
+    trimSlashes(left.path) === trimSlashes(right.path)
   );
 }
 
 export function quotaValue(quota: RateLimitQuota | undefined) {
   if (quota === undefined) return null;
   return { rate: quota.rate, interval_seconds: quota.intervalSeconds, path: quota.path };
-}
-
-export function bare(path: string): string {
-  return path.replaceAll(/^\/+|\/+$/gu, "");
 }

@@ -126,7 +126,7 @@ const quotes = new Map<string, string>();
 function toQuote(error: string): string {
   const known = quotes.get(error);
   if (known !== undefined) return known;
-  const listed = error.replaceAll(/\d+ errors? occurred:\n\t\* /gu, "").replaceAll("\n\t* ", "; ");
+  const listed = error.replaceAll(/(?<!\d)\d+ errors? occurred:\n\t\* /gu, "").replaceAll("\n\t* ", "; ");
   const text = redactServerMessage(listed).replaceAll("`", "'");
   const short = text.length > MAX_ERROR_LENGTH ? `${text.slice(0, 60)} … ${text.slice(63 - MAX_ERROR_LENGTH)}` : text;
   const quote = Buffer.from(short).toString();

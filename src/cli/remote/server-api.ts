@@ -2,6 +2,7 @@ import { z } from "zod";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { parseJson } from "../../lib/json.ts";
 import type { Secret } from "../../lib/secret.ts";
+import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import type { WireResponse } from "../../lib/wire/send.ts";
 import { createServiceClient, type RequestFailure } from "../../lib/wire/service-client.ts";
 import { isProtectedAddress } from "../../people/access/sources.ts";
@@ -46,7 +47,7 @@ const TLS_ADVICE = {
  */
 export function serverUrl(given: string): string {
   const url = URL.parse(given.includes("://") ? given : `https://${given}`);
-  if (url !== null && isProtectedAddress(url.href)) return `${url.origin}${url.pathname}`.replace(/\/+$/u, "");
+  if (url !== null && isProtectedAddress(url.href)) return trimTrailingSlashes(`${url.origin}${url.pathname}`);
   const message = "cannot use that server: give its externalUrl, with https; http works only on loopback";
   throw new FailureError({ reason: "refused", retryable: false, message });
 }

@@ -10,6 +10,7 @@ import type { AssistantContext } from "../../assistant/tool.ts";
 import { withoutLogs } from "../../diagnosis/logs/without-logs.ts";
 import { buildStatusView } from "../../diagnosis/views/status-view.ts";
 import { cacheFirstSuccess } from "../../lib/cache.ts";
+import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import { createClusterReader } from "../../web/cluster-reader.ts";
 import { EXIT } from "../io.ts";
 import { createIdentify, withCore, type RunTerminal } from "../run/run-terminal.ts";
@@ -47,7 +48,7 @@ export async function mcp(terminal: RunTerminal): Promise<number> {
       ),
       alerts: config.alertmanager && (async () => await readFiringAlerts(store, runbooks)),
       metrics: allMetrics,
-      publicUrl: config.externalUrl?.replace(/\/+$/u, ""),
+      publicUrl: config.externalUrl && trimTrailingSlashes(config.externalUrl),
       clock: systemClock,
       timers: systemTimers,
     };

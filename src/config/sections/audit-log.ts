@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { UNUSUAL_READS } from "../../lib/audit-events.ts";
+import { trimSlashes } from "../../lib/slashes.ts";
 import { Interval } from "../../runbook/schema.ts";
 
 /** People copy paths with a leading slash, or from a URL. */
@@ -32,7 +33,7 @@ export const AuditLog = z.strictObject({
   callerLabels: z.boolean().default(false).describe("Name the ten callers that fail most in a metric label."),
   recoverErrors: z
     .string()
-    .overwrite((text) => text.trim().replaceAll(/^\/+|\/+$/gu, ""))
+    .overwrite((text) => trimSlashes(text.trim()))
     .regex(/^\w[\w.-]*(?:\/\w[\w.-]*)*$/u, "the device's path, as `vault audit list` prints it")
     .optional()
     .describe("Path of the followed audit device. Recovers its hashed errors through `sys/audit-hash`."),

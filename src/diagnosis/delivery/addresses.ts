@@ -19,7 +19,7 @@ function keysOf(address: string, namespaces: readonly string[]): readonly string
   if (host === "") return [];
   const [service = "", namespace, ...domain] = host
     .replace(/:\d+$/u, "")
-    .replace(/(?<=\.[^.]+)\.svc(?:\..*)?$/u, "")
+    .replace(/\.svc(?<=\.[^.]+\.svc)(?:\..*|$)/su, "")
     .replace(/^([^.]+)-\d+\.(?=\1(?:-internal)?(?:\.|$))/u, "")
     .split(".");
   if (domain.length > 0) return [host];

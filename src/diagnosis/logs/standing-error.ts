@@ -79,7 +79,7 @@ function newErrors({ logs, last }: StateWithLogs, node: string): readonly LogGro
   if (summary === undefined) return [];
   const { healthyAt } = last.healthyTimes?.value[node] ?? {};
   const hasCause = ({ text }: LogGroup): boolean =>
-    isWellKnown(text, logs.hints) || (subjectOf(text) !== "peer" && /\s[^:]+: \S/u.test(text));
+    isWellKnown(text, logs.hints) || (subjectOf(text) !== "peer" && /(?:^|:)[^\s:]*\s[^:]+: \S/u.test(text));
   return summary.groups
     .filter((group) => isLeveled(group) && !isUsual(group, healthyAt) && !hasEnded(group, summary, healthyAt))
     .filter((group) => !isConsequence(group) && subjectOf(group.text) !== "mount")

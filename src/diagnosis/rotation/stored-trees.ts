@@ -76,7 +76,7 @@ function toStored(tree: SecretTree): readonly StoredTree[] {
   const { prefix, mount, entries } = tree;
   if (mount.clearUntil === 0 || mount.failure !== undefined) return [];
   const hidden = new Set(entries.keys().filter((path) => findSecret(path) !== undefined));
-  const unread = new Set(hidden.values().map((path) => path.replace(/[^/]*\/?$/u, "")));
+  const unread = new Set(hidden.values().map((path) => path.slice(0, path.lastIndexOf("/", path.length - 2) + 1)));
   const stored = entries
     .values()
     .filter(({ path }) => !hidden.has(path))

@@ -122,7 +122,7 @@ const UNIT_MS: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 
 
 /** Such as `1h0m0s` or `1.5h`. */
 function parseGoDuration(text: string): number {
-  return [...text.slice(0, 40).matchAll(/([\d.]+)([a-z]+)/gu)].reduce(
+  return [...text.slice(0, 40).matchAll(/(?<![\d.])([\d.]+)([a-z]+)/gu)].reduce(
     (sum, [, amount, unit = ""]) => sum + Number(amount) * (UNIT_MS[unit] ?? 0),
     0,
   );

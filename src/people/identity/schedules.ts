@@ -2,6 +2,7 @@ import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import type { HttpSettings } from "../../lib/http-settings.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
+import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
 import { openIdentityService, readJson } from "./identity-service.ts";
 
@@ -94,7 +95,7 @@ export async function readOnCall(config: OnCallSchedule, env: ProxyVariables): P
     new FailureError({ reason: "invalid-answer", retryable: true, message: `cannot read ${what}: ${why}` });
   const emails = new Set<string>();
   for (let pages = 0, offset = 0; pages < MAX_PAGES; pages += 1) {
-    const address = url.replace(/\/+$/u, "") + path(schedule, offset);
+    const address = trimTrailingSlashes(url) + path(schedule, offset);
     const found = page(await readJson(address, options, { accept }), schedule);
     if (found === undefined) throw invalid(`the answer is not what ${name} sends; check onCall.url`);
     for (const email of found.emails) emails.add(email.toLowerCase());

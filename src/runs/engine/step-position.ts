@@ -12,7 +12,7 @@ export function stepPosition(path: string): string | undefined {
   if (parent === undefined) return undefined;
   if (parent.path === CANCEL) return "on abort";
   const outer = stepPosition(parent.path);
-  const own = plainPath(parent.path).replace(/.*\./u, "");
+  const own = plainPath(parent.path).replace(/^.*\./u, "");
   const here = parent.round === undefined ? own : `${own}, round ${parent.round + 1}`;
   return outer === undefined ? here : `${outer}, ${here}`;
 }

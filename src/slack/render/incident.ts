@@ -1,3 +1,4 @@
+import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import type { Incident, IncidentNote } from "../../incidents/incident.ts";
 import { formatSpan } from "../../incidents/listing.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
@@ -54,7 +55,7 @@ export function incidentLink(id: string, label: string, links: Links): string {
 }
 
 export function incidentsPage({ externalUrl }: Links): string {
-  return `${externalUrl.replace(/\/+$/u, "")}/incidents`;
+  return `${trimTrailingSlashes(externalUrl)}/incidents`;
 }
 
 /** Closes the backticks of a truncated quote, so that it is still shown as code. */

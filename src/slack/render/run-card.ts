@@ -1,6 +1,7 @@
 import type { types } from "@slack/bolt";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
+import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import type { FinishedRun, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun } from "../../runs/engine/view.ts";
@@ -53,7 +54,7 @@ export function runCard(run: AnyRun, runContext: RunContext, remarks: readonly B
 function incidentLink({ id, dryRun, drill }: AnyRun, { externalUrl }: RunContext): string | undefined {
   return dryRun || drill
     ? undefined
-    : link(`${externalUrl.replace(/\/+$/u, "")}/incidents/${encodeURIComponent(id)}`, "Incident");
+    : link(`${trimTrailingSlashes(externalUrl)}/incidents/${encodeURIComponent(id)}`, "Incident");
 }
 
 function statusUpdateButtons({ id, dryRun, drill }: AnyRun): readonly Button[] {

@@ -1,4 +1,5 @@
 import { DEFAULT_COMMAND } from "../../lib/slash-command.ts";
+import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import { EVENTS, scopesFor, type SlackRequirements } from "./needs.ts";
 
 /** A Slack app manifest, version 2, for Slack's page "From a manifest", as YAML or JSON. */
@@ -9,7 +10,7 @@ const REQUEST_PATH = "/slack/events";
 
 /** `base` is the URL at which Slack reaches sealwatch, with or without `REQUEST_PATH`. */
 export function requestUrl(base: string): string {
-  const bare = base.replace(/\/+$/u, "");
+  const bare = trimTrailingSlashes(base);
   return bare.endsWith(REQUEST_PATH) ? bare : `${bare}${REQUEST_PATH}`;
 }
 

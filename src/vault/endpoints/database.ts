@@ -35,13 +35,17 @@ export function isSameUser(left: string, right: string): boolean {
 }
 
 function userIn(url: string): string {
-  return keyword(url, "user") ?? /^(?:\w[\w+]*:\/\/)?(?<user>[^:/@]+)[^@]*@/u.exec(url)?.groups?.["user"] ?? "";
+  return (
+    keyword(url, "user") ?? /^(?:\w[\w+]*:\/\/)?(?<user>[^:/@]+)(?:[:/][^@]*)?@/u.exec(url)?.groups?.["user"] ?? ""
+  );
 }
 
 function serverIn(url: string): string {
   const host = keyword(url, "host");
   const server =
-    host === undefined ? /@(?<at>[^@/?]+)[^@]*$/u.exec(url)?.groups?.["at"] : `${host}:${keyword(url, "port") ?? ""}`;
+    host === undefined
+      ? /@(?<at>[^@/?]+)(?:[/?][^@]*)?$/u.exec(url)?.groups?.["at"]
+      : `${host}:${keyword(url, "port") ?? ""}`;
   return (server ?? "").toLowerCase().replace(/:$/u, "");
 }
 

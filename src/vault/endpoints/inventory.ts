@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { trimSlashes } from "../../lib/slashes.ts";
 import type { Canary } from "../../config/sections/backup/restore-drill.ts";
 import { mergePolicy, type PolicyRule } from "../../lib/vault-policy.ts";
 import { enveloped, escapePath, type Endpoint } from "../endpoint.ts";
@@ -46,7 +47,7 @@ export function secretMetadata(canary: Canary): Endpoint<z.infer<typeof SecretMe
 }
 
 export function metadataPath({ mount, path }: Canary): string {
-  return [mount, "metadata", path].map((part) => part.replaceAll(/^\/+|\/+$/gu, "")).join("/");
+  return [mount, "metadata", path].map(trimSlashes).join("/");
 }
 
 export function restoreDrillPolicy(canaries: readonly Canary[]): readonly PolicyRule[] {

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import {
   enveloped,
   escapePath,
@@ -90,7 +91,7 @@ const QUEUE_MS = 90_000;
  * a trailing slash; without it the same leases are meant.
  */
 export function prefixRevocation(prefix: string): Change {
-  const path = `sys/leases/revoke-prefix/${escapePath(prefix.replace(/\/+$/u, ""))}`;
+  const path = `sys/leases/revoke-prefix/${escapePath(trimTrailingSlashes(prefix))}`;
   return { method: "PUT", path, body: { sync: false }, timeoutMs: QUEUE_MS };
 }
 

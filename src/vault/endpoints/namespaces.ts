@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { FailureError, statusCodeOf } from "../../lib/failure.ts";
+import { trimSlashes } from "../../lib/slashes.ts";
 import { withChildNamespaces, type PolicyRule } from "../../lib/vault-policy.ts";
 import type { CallOptions } from "../call.ts";
 import { enveloped, escapePath, READ_INTERVALS, type Endpoint } from "../endpoint.ts";
@@ -13,7 +14,7 @@ type Reader = {
 
 /** A namespace as the start of a path: `team/sub/`, and empty for the root namespace. */
 export function namespacePath(namespace = ""): string {
-  const name = namespace.replaceAll(/^\/+|\/+$/gu, "");
+  const name = trimSlashes(namespace);
   return name === "" || name === "root" ? "" : `${name}/`;
 }
 

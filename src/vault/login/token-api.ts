@@ -5,6 +5,7 @@ import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
 import { Secret } from "../../lib/secret.ts";
+import { trimSlashes } from "../../lib/slashes.ts";
 import { parseResponse, type CallOptions, type VaultRequest, type VaultTransport } from "../call.ts";
 import { readSysHealth, type SysHealth } from "../endpoints/health.ts";
 
@@ -127,7 +128,7 @@ function certificateOf(auth: Auth, section: string): Pick<VaultRequest, "certifi
 }
 
 export function loginPath({ mount }: Pick<Auth, "mount">): string {
-  return `auth/${mount.replaceAll(/^\/+|\/+$/gu, "")}/login`;
+  return `auth/${trimSlashes(mount)}/login`;
 }
 
 async function bodyOf(auth: Auth, readSecret: ReadSecret): Promise<Json> {

@@ -25,8 +25,8 @@ const NOT_FORWARDED = new Set([...ANONYMOUS, "sys/metrics", "sys/seal", "sys/sto
 /** With five nodes in random order, only one call in a thousand misses the leader this many times in a row. */
 const ATTEMPTS = 31;
 
-const STANDBY_PAGE = /^\w+_core_active(?:\{[^}]*\})? 0$/mu;
-const LEADER_PAGE = /^\w+_core_active(?:\{[^}]*\})? 1$/mu;
+const STANDBY_PAGE = /^\w+_core_active(?:\{[^}\n]*\})? 0$/mu;
+const LEADER_PAGE = /^\w+_core_active(?:\{[^}\n]*\})? 1$/mu;
 
 /** Behind a rotating load balancer, repeats a call that a standby or a sealed node has rejected without executing it. */
 export function repeatUntilLeader({ transport, rotation }: EntryTransport): VaultTransport {

@@ -30,7 +30,10 @@ const SAMPLE = new RegExp(
   "su",
 );
 const LABEL = /([a-zA-Z_]\w*)[ \t]*=[ \t]*"((?:[^"\\\0]|\\[\\"n])*)"[ \t]*(?:,[ \t]*|$)/uy;
-const DECLARATION = new RegExp(String.raw`^#[ \t]*(HELP|TYPE)[ \t]+(${NAME})(?![^\0- ])[ \t]*(.*[^\0- ])?`, "su");
+const DECLARATION = new RegExp(
+  String.raw`^#[ \t]*(HELP|TYPE)[ \t]+(${NAME})(?![^\0- ])[ \t]*(?![ \t])(.*[^\0- ])?`,
+  "su",
+);
 
 /** How Go writes nearly every value. Such a number always fits a float, so it need not be converted. */
 export const USUAL_NUMBER = String.raw`-?\d{1,30}(?:\.\d*)?(?:e[+-]\d\d)?|NaN`;

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { trimTrailingSlashes } from "../../../lib/slashes.ts";
 import { keyOf } from "../../../diagnosis/outcomes/counters.ts";
 import { readMounts, type Mount } from "../../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../../vault/node.ts";
@@ -15,7 +16,7 @@ export const OptionalMount = z
 
 /** `/v1/database/creds/app` becomes `database/creds/app/`. Empty stays empty. */
 export function asPrefix(input: string): string {
-  const path = input.trim().replaceAll(/^\/*(?:v1\/)?|\/+$/gu, "");
+  const path = trimTrailingSlashes(input.trim().replace(/^\/*(?:v1\/)?/u, ""));
   return path === "" ? "" : `${path}/`;
 }
 

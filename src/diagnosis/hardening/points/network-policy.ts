@@ -117,7 +117,7 @@ const REQUIREMENT = /^(?<not>!)?\s*(?<key>[^\s!=]+)\s*(?<sign>==?|!=|in\b|notin\
 
 /** `a=b,c in (d,e)` as a NetworkPolicy writes it. The API has accepted the text, so it is well formed. */
 function selectorOf(text: string): Selector {
-  const matchExpressions = text.split(/,(?![^(]*\))/u).map((requirement) => {
+  const matchExpressions = (text.match(/(?:[^,(]|\([^()]*\))+/gu) ?? [""]).map((requirement) => {
     const { not, key = "", sign, values = "" } = REQUIREMENT.exec(requirement.trim())?.groups ?? {};
     if (sign === undefined) return { key, operator: not === undefined ? "Exists" : "DoesNotExist" };
     const operator = sign === "!=" || sign === "notin" ? "NotIn" : "In";
