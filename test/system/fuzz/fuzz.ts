@@ -14,7 +14,8 @@ export type Range = { readonly seed: number; readonly from: number; readonly inp
 export type Outcome = {
   readonly taken: number;
   readonly refused: number;
-  readonly slowestMs: number;
+  /** The input that took the most CPU time. */
+  readonly slowest: { readonly index: number; readonly ms: number };
   /** The first input for each distinct error. */
   readonly failures: readonly string[];
 };
@@ -25,11 +26,11 @@ const MOST_FAILURES = 10;
 
 export function fuzzerOf<Input>({ make, read }: Target<Input>): Fuzzer {
   return async ({ seed, from, inputs }) => {
-    const counts = { taken: 0, refused: 0, slowestMs: 0 };
+    const counts = { taken: 0, refused: 0, slowest: { index: from, ms: 0 } };
     const failures = new Map<string, string>();
     for (let index = from; index < from + inputs && failures.size < MOST_FAILURES; index += 1) {
       const input = make(createDice(Math.imul(seed, 0x9e_37_79_b1) + Math.imul(index, 0x85_eb_ca_6b)));
-      const begun = performance.now();
+      const begun = process.threadCpuUsage();
       try {
         counts[(await read(input)) ? "taken" : "refused"] += 1;
       } catch (error) {
@@ -38,7 +39,8 @@ export function fuzzerOf<Input>({ make, read }: Target<Input>): Fuzzer {
         if (!failures.has(kind))
           failures.set(kind, `--seed ${seed} --from ${index} --inputs 1\n${inspect(error)}\n${shown}`);
       }
-      counts.slowestMs = Math.max(counts.slowestMs, performance.now() - begun);
+      const ms = process.threadCpuUsage(begun).user / 1000;
+      if (ms > counts.slowest.ms) counts.slowest = { index, ms };
     }
     return { ...counts, failures: [...failures.values()] };
   };

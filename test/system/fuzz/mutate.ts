@@ -34,7 +34,24 @@ function editText(dice: Dice, text: string, words: readonly string[]): string {
     () => lines.toSpliced(dice.below(lines.length), 1).join("\n"),
     () => lines.toSpliced(dice.below(lines.length), 0, dice.pick(lines)).join("\n"),
   ];
-  return dice.pick(edits)();
+  return dice.chance(LONG_CHANCE) ? before + longRun(dice, word, after) + after : dice.pick(edits)();
+}
+
+const MAX_ADDED_LINES = 10_000;
+
+/** Long inputs are slow to read even in linear time, so they are rare. */
+const LONG_CHANCE = 0.02;
+
+/** Many repetitions of a short piece, which make a reader stall if it backtracks. The lengths lie below readers' limits. */
+function longRun(dice: Dice, word: string, after: string): string {
+  const piece =
+    dice.pick([
+      word,
+      after.slice(0, dice.between(1, 12)),
+      dice.pick(["a", "0", "/", " ", ".", "-", ":", "@", "a/", "a."]),
+    ]) || "a";
+  const times = Math.ceil(dice.pick([15_000, 30_000, 60_000, 200_000]) / piece.length);
+  return piece.repeat(piece.includes("\n") ? Math.min(times, MAX_ADDED_LINES) : times);
 }
 
 /** Changes, removes or adds a few bytes, or cuts off the end. */
