@@ -124,7 +124,11 @@ steps:
     commands:
       - *write_policy
       - ${program} auth enable -address=${address} approle
-      - ${program} write -address=${address} auth/approle/role/sealwatch token_policies=${policy} token_period=1h
+      - >-
+        ${program} write -address=${address} auth/approle/role/sealwatch token_period=1h &&
+        ${program} read -address=${address} -format=json auth/approle/role/sealwatch |
+        jq --arg policy ${policy} '{token_policies: (.data.token_policies + [$policy])}' |
+        ${program} write -address=${address} auth/approle/role/sealwatch -
       - ${program} read -address=${address} -field=role_id auth/approle/role/sealwatch/role-id
       - >-
         (umask 077; ${program} write -address=${address} -f -field=secret_id auth/approle/role/sealwatch/secret-id >

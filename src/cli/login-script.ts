@@ -98,7 +98,7 @@ export function loginScript(settings: Settings, { account, clusterId }: ScriptOp
     head(clusters[0]?.name ?? "", program),
     ...(clusterId === undefined || clusterId === "" ? [] : [clusterGuard(clusterId, program)]),
     account === undefined ? approleFunctions(program, isMovable) : kubernetesFunctions(program),
-    drillPolicyFunction(program),
+    roleFunctions(program),
     ...roles.flatMap((logins) => roleCommands(settings, logins, account)),
   ]
     .join("\n")
@@ -124,20 +124,15 @@ function roleCommands(
   const mount = login.mount.replaceAll(/^\/+|\/+$/gu, "");
   const path = shellWord(`auth/${mount}/role/${role}`);
   const needed = [...new Set(logins.map((each) => each.part))];
-  const drillPolicy = needed.includes("all") && part !== "operator" ? `"$(drill_policy ${path})"` : "";
   const fields = [
-    ...(account === undefined
-      ? []
-      : [
-          `bound_service_account_names=${account.name}`,
-          `bound_service_account_namespaces=${account.namespace}`,
-          `audience=${shellWord(account.audience)}`,
-        ]),
-    `token_policies=${needed.map((each) => POLICY_NAMES[each]).join(",")}${drillPolicy}`,
+    ...(account === undefined ? [] : ["$binding", `audience=${shellWord(account.audience)}`]),
+    `token_policies=${needed.map((each) => POLICY_NAMES[each]).join(",")}"$others"`,
     part === "operator" ? OPERATOR_TOKEN : renewableToken(needed.includes("all") && isReadOnly(settings.config)),
   ];
   return [
-    `export ${program.toUpperCase()}_NAMESPACE=${shellWord(namespace)}\nprepare_auth ${shellWord(mount)}\n`,
+    `export ${program.toUpperCase()}_NAMESPACE=${shellWord(namespace)}\nprepare_auth ${shellWord(mount)}`,
+    ...(account === undefined ? [] : [`binding=$(binding_of ${path} ${account.name} ${account.namespace})`]),
+    `others=$(other_policies ${path})\n`,
     ...needed.map(
       (each) =>
         `${program} policy write ${POLICY_NAMES[each]} - <<'EOF'\n${renderPolicy(policyRules(settings, each))}EOF\n`,
@@ -165,8 +160,8 @@ const OPERATOR_TOKEN = "token_ttl=5m token_max_ttl=5m token_no_default_policy=tr
 function head(cluster: string, program: string): string {
   return `#!/bin/sh
 # Lets sealwatch log in to the cluster ${cluster}. Read it, then run it where \`${program}\` is logged in as an administrator.
-# It can run again, and then replaces the policies and roles below. When the configuration or the runbooks change,
-# \`sealwatch policy approle-auth\` or \`kubernetes-auth\` prints it anew.
+# It can run again, and then replaces the policies below. A role keeps the policies that you have added to it.
+# When the configuration or the runbooks change, \`sealwatch policy approle-auth\` or \`kubernetes-auth\` prints it anew.
 set -eu
 ${program === "vault" ? BAO_FALLBACK : VAULT_FALLBACK}`;
 }
@@ -186,14 +181,32 @@ esac
 `;
 }
 
-/** The manual has an administrator add this one policy by hand. A role loses any other policy that was added. */
-function drillPolicyFunction(program: string): string {
-  return `# Lets a role keep the policy for restore drills, if it has that policy.
-drill_policy() {
-  case "$(${program} read -format=json -field=token_policies "$1" 2>/dev/null)" in
-    *'"sealwatch-drill"'*) printf ,sealwatch-drill ;;
-  esac
+/** The script needs no program but the shell and the product's CLI. */
+function roleFunctions(program: string): string {
+  return `# Prints one of a role's lists, with a comma before each item. Prints nothing if the role is new.
+list_of() {
+  if ! answer=$(${program} read -format=json -field="$2" "$1" 2>&1); then
+    case $answer in *"No value found"*) return 0 ;; esac
+    echo "$answer" >&2
+    return 1
+  fi
+  echo "$answer" | while IFS='"' read -r _ item _; do
+    [ -z "$item" ] || printf ,%s "$item"
+  done
 }
+
+# Prints the policies that a role has besides those that this script assigns.
+other_policies() (
+  all=$(list_of "$1" token_policies) || exit
+  set -f
+  IFS=,
+  for policy in $all; do
+    case $policy in
+      "" | ${Object.values(POLICY_NAMES).join(" | ")}) ;;
+      *) printf ,%s "$policy"; echo "$1 keeps its policy $policy." >&2 ;;
+    esac
+  done
+)
 `;
 }
 
@@ -251,6 +264,20 @@ prepare_auth() {
   ${program} write "auth/$1/config" kubernetes_host="\${KUBERNETES_HOST:-https://kubernetes.default.svc}" \\
     \${KUBERNETES_CA_FILE:+"kubernetes_ca_cert=@$KUBERNETES_CA_FILE" disable_local_ca_jwt=true} \\
     \${KUBERNETES_REVIEWER_FILE:+"token_reviewer_jwt=@$KUBERNETES_REVIEWER_FILE"}
+}
+
+# Binds only a new role. Replacing a role's service accounts would lock them out, and a role admits each of its
+# names in each of its namespaces, so adding one could admit others too.
+binding_of() {
+  names=$(list_of "$1" bound_service_account_names) && spaces=$(list_of "$1" bound_service_account_namespaces) || return
+  if [ -z "$names" ]; then
+    echo "bound_service_account_names=$2 bound_service_account_namespaces=$3"
+    return
+  fi
+  case "$names," in *",$2,"* | *",*,"*) case "$spaces," in *",$3,"* | *",*,"*) return ;; esac ;; esac
+  echo "$1 was not changed: it is bound to other service accounts than $3/$2." >&2
+  echo "Choose another role in sealwatch's configuration, or delete this role if nothing uses it any more." >&2
+  return 1
 }
 `;
 }

@@ -52,42 +52,45 @@ describe("sealwatch policy kubernetes-auth", () => {
 });
 
 describeWith(["openssl", "vault", "openbao"], "a second run of the AppRole script", () => {
-  it.each(["vault", "openbao"] as const)("keeps only the monitoring role's drill policy, on %s", async (product) => {
-    await using cluster = await openBaoForTest({ product, nodes: 1 });
-    await using directory = await temporaryDirectory();
-    const node = await cluster.activeNode();
-    const at = (name: string): string => join(directory.path, name);
-    const approle = (roleId: string) => ({ method: "approle", roleId, secretId: { file: at(roleId) } });
-    await using files = await startClusterFiles({
-      clusters: [{ name: "prod", product, nodes: NODES, auth: approle("read"), operator: { auth: approle("act") } }],
-    });
-    await writeFile(at("setup.sh"), (await call(["policy", "approle-auth", "--config", files.config])).out);
-    await symlink(requireBinary(product), at(product === "vault" ? "vault" : "bao"));
-    const env = {
-      PATH: `${directory.path}:/usr/bin:/bin`,
-      HOME: directory.path,
-      VAULT_ADDR: node.address,
-      VAULT_CACERT: cluster.caFile,
-      VAULT_TOKEN: cluster.rootToken,
-    };
-    const runScript = async () => await promisify(execFile)("/bin/sh", [at("setup.sh")], { env });
-    const setPolicies = async (role: string, policies: readonly string[]) =>
-      await cluster.call(node, "POST", `auth/approle/role/${role}`, { token_policies: policies });
-    const policiesOf = async (role: string): Promise<readonly string[]> => {
-      const { body } = await cluster.call(node, "GET", `auth/approle/role/${role}`);
-      return (body as { data: { token_policies: string[] } }).data.token_policies.toSorted();
-    };
+  it.each(["vault", "openbao"] as const)(
+    "keeps a role's other policies, but not the operator's, on %s",
+    async (product) => {
+      await using cluster = await openBaoForTest({ product, nodes: 1 });
+      await using directory = await temporaryDirectory();
+      const node = await cluster.activeNode();
+      const at = (name: string): string => join(directory.path, name);
+      const approle = (roleId: string) => ({ method: "approle", roleId, secretId: { file: at(roleId) } });
+      await using files = await startClusterFiles({
+        clusters: [{ name: "prod", product, nodes: NODES, auth: approle("read"), operator: { auth: approle("act") } }],
+      });
+      await writeFile(at("setup.sh"), (await call(["policy", "approle-auth", "--config", files.config])).out);
+      await symlink(requireBinary(product), at(product === "vault" ? "vault" : "bao"));
+      const env = {
+        PATH: `${directory.path}:/usr/bin:/bin`,
+        HOME: directory.path,
+        VAULT_ADDR: node.address,
+        VAULT_CACERT: cluster.caFile,
+        VAULT_TOKEN: cluster.rootToken,
+      };
+      const runScript = async () => await promisify(execFile)("/bin/sh", [at("setup.sh")], { env });
+      const setPolicies = async (role: string, policies: readonly string[]) =>
+        await cluster.call(node, "POST", `auth/approle/role/${role}`, { token_policies: policies });
+      const policiesOf = async (role: string): Promise<readonly string[]> => {
+        const { body } = await cluster.call(node, "GET", `auth/approle/role/${role}`);
+        return (body as { data: { token_policies: string[] } }).data.token_policies.toSorted();
+      };
 
-    await runScript();
-    expect(await policiesOf("read")).toEqual(["sealwatch"]);
+      await runScript();
+      expect(await policiesOf("read")).toEqual(["sealwatch"]);
 
-    await setPolicies("read", ["sealwatch-drill", "sealwatch-operator", "sealwatch-snapshots", "team a"]);
-    await setPolicies("act", ["sealwatch-operator", "sealwatch-drill", "admin"]);
-    await runScript();
+      await setPolicies("read", ["sealwatch-drill", "sealwatch-operator", "sealwatch-snapshots", "team a"]);
+      await setPolicies("act", ["sealwatch-operator", "sealwatch-drill", "admin"]);
+      await runScript();
 
-    expect(await policiesOf("read")).toEqual(["sealwatch", "sealwatch-drill"]);
-    expect(await policiesOf("act")).toEqual(["sealwatch-operator"]);
-  });
+      expect(await policiesOf("read")).toEqual(["sealwatch", "sealwatch-drill", "team a"]);
+      expect(await policiesOf("act")).toEqual(["admin", "sealwatch-drill", "sealwatch-operator"]);
+    },
+  );
 });
 
 describeWith(["etcd", "kube-apiserver", "openssl", "vault", "openbao"], "the printed script on real servers", () => {
@@ -154,11 +157,19 @@ describeWith(["etcd", "kube-apiserver", "openssl", "vault", "openbao"], "the pri
     expect(await logIn("sealwatch", await tokenOf("sealwatch"))).toMatchObject({ policies: ["default", "sealwatch"] });
     expect(await logIn("sealwatch", await tokenOf("vault"))).toEqual({ statusCode: 403 });
 
+    const role = "auth/kubernetes/role/sealwatch";
+    const boundNames = async () => (await cluster.call(node, "GET", role)).body.data.bound_service_account_names;
+    await cluster.call(node, "POST", role, { bound_service_account_names: ["second", "sealwatch"] });
+    const elsewhere = (await print(configured, ["--service-account", "staging/sealwatch"])).out;
+    await expect(run(elsewhere, cluster, api.address)).rejects.toThrow("staging/sealwatch");
+    expect((await logIn("sealwatch", await tokenOf("sealwatch"))).statusCode).toBe(200);
+
     // The second run adds the operator and an audience. The login below proves that it did not change the auth method's
     // host.
     const minting = { ...configured, operator: { auth: login("sealwatch-operator", { jwtFile }) } };
     await run((await print(minting, [...ACCOUNT, "--audience", "vault"])).out, cluster, "https://127.0.0.1:1");
     expect(await logIn("sealwatch", await tokenOf("sealwatch"))).toEqual({ statusCode: 403 });
+    expect((await boundNames()).toSorted()).toEqual(["sealwatch", "second"]);
 
     await writeFile(jwtFile, await tokenOf("sealwatch", ["vault"]));
     await using files = await startClusterFiles({ clusters: [{ name: "prod", ...minting }] });

@@ -59,6 +59,7 @@ export async function openReaderShell(): Promise<ReaderShell> {
     "node checkout/tools/build.js",
     "vault auth enable approle",
     "vault auth enable -path=sealwatch approle",
+    "vault write auth/sealwatch/role/sealwatch token_policies=sealwatch",
     `vault audit enable -path=sealwatch file file_path=${join(home, "audit.log")}`,
     "vault token create -field=token_accessor > leaked-accessor.txt",
     "sealwatch policy investigation | vault policy write investigation -",

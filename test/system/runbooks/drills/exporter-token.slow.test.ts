@@ -141,12 +141,15 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
       const old = await drill.endingToken();
       const secretId = drill.atHome("sealwatch-secret-id");
       let roleId = "";
+      await write(fixture.cluster, "sys/auth/approle", { type: "approle" });
+      await write(fixture.cluster, "auth/approle/role/sealwatch", { token_policies: "canaries" });
 
       const moved = await runDrill(fixture, COMMAND, {
         ...FOR_METRICS,
         how: answeredBy("alice", "AppRole"),
         approle: async (moment) => {
-          await drill.runsAll(moment);
+          // The second command would enable the auth method, and fails because that is in use.
+          for (const command of commandsOf(moment).toSpliced(1, 1)) await run(command);
           roleId = (await run(commandsOf(moment)[3] ?? "false")).trim();
           await drill.restartWith({ auth: { method: "approle", roleId, secretId: { file: secretId } } });
         },
@@ -158,6 +161,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
       expect(moved.ended.run).toMatchObject({ result: "resolved" });
       expect(textOf(moved.ended, "done")).toContain("cannot see whether the old token is revoked");
       expect((await drill.lookUp(old)).statusCode).toBe(403);
+      const role = await fixture.cluster.call(await fixture.cluster.activeNode(), "GET", "auth/approle/role/sealwatch");
+      expect(role.body.data.token_policies).toEqual(["canaries", "sealwatch-exporter"]);
 
       await write(fixture.cluster, "auth/approle/role/sealwatch", { token_policies: "default" });
       await drill.restartWith({});
