@@ -13,11 +13,13 @@ import { ForwardFilter } from "./forward-filter.ts";
 import { LoginNames } from "./login-names.ts";
 import { parseRequest, type ParsedRequest } from "./parse-request.ts";
 import { PendingRefusals } from "./pending-refusals.ts";
+import { PolicyHolder, PolicyHolders } from "./policy-holders.ts";
 import { lastOf } from "./series.ts";
 
 /** The summaries of a cluster's audit logs. */
 export type Activity = {
   readonly flows: readonly Flow[];
+  readonly holders: readonly PolicyHolder[];
   readonly usage: Usage;
   /** The newest first. */
   readonly changes: readonly Change[];
@@ -37,6 +39,7 @@ const Stored = StoredChanges.extend({
   since: z.number(),
   flows: z.array(Flow),
   credentials: StoredCredentials,
+  holders: z.array(PolicyHolder).default([]),
   forwarded: z.array(z.string()),
 });
 type Stored = z.infer<typeof Stored>;
@@ -45,6 +48,7 @@ const NOTHING: Stored = {
   since: Infinity,
   flows: [],
   credentials: [],
+  holders: [],
   forwarded: [],
   changes: [],
   writes: [],
@@ -62,6 +66,7 @@ export class ClusterActivity {
   readonly #credentials = new Credentials();
   readonly #users = new LoginNames();
   readonly #flows = new Flows();
+  readonly #holders = new PolicyHolders();
   readonly #changes = new ChangeLog();
   readonly #forwards = new ForwardFilter((request) => this.#count(request));
   readonly #refusals = new PendingRefusals((request) => this.#count(request));
@@ -79,6 +84,7 @@ export class ClusterActivity {
     const request = parseRequest(entry, node, at, { credentials: this.#credentials, users: this.#users });
     if (request === undefined || request.at > this.#options.clock.now() + MAX_AHEAD_MS) return;
     this.#since = Math.min(this.#since, request.at);
+    this.#holders.add(entry, request);
     if (entry.type === "request" && !isUnanswered(entry)) return this.#refusals.hold(entry, request);
     this.#refusals.drop(entry);
     this.#forwards.add(request);
@@ -107,6 +113,7 @@ export class ClusterActivity {
     this.#release(now);
     return {
       flows: this.#flows.all(),
+      holders: this.#holders.all(),
       usage: this.#usage.current(),
       changes: this.#changes.since(now - KEEP_MS),
       since: this.#since === Infinity ? undefined : Math.max(this.#since, now - KEEP_MS),
@@ -133,6 +140,7 @@ export class ClusterActivity {
       since: this.#since,
       flows: this.#flows.merge(stored.flows, keptFrom),
       credentials: this.#credentials.merge(stored.credentials).filter(([, { usedAt }]) => usedAt >= keptFrom),
+      holders: this.#holders.merge(stored.holders, keptFrom),
       forwarded: this.#forwards.merge(stored.forwarded),
       ...this.#changes.merge(stored, keptFrom),
     };

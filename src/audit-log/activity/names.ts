@@ -167,8 +167,11 @@ export function roleOf(auth: EntryAuth | null | undefined): string {
   return toName(role_name ?? role ?? cert_name);
 }
 
+/** Of a token that has more policies, only this many are kept. */
+export const MAX_POLICIES = 30;
+
 export function policiesOf(auth: EntryAuth | null | undefined): readonly string[] {
-  return Array.isArray(auth?.policies) ? auth.policies.slice(0, 30).map(toName) : [];
+  return Array.isArray(auth?.policies) ? auth.policies.slice(0, MAX_POLICIES).map(toName) : [];
 }
 
 function metadataOf(auth: EntryAuth | null | undefined): Readonly<Record<string, unknown>> {
