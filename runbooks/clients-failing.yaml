@@ -196,8 +196,9 @@ steps:
           when the lockout has ended.
       - when: (is_unexplained || found.cause == "unknown") && mount != ""
         say: >-
-          The audit log hashes most errors. To see them, run `${program} write sys/mounts/${mount}tune
-          audit_non_hmac_response_keys=error`, which replaces the mount's list of such keys.
+          The audit log hashes most errors. To see them, run `${program} read -format=json sys/mounts/${mount}tune | jq
+          '.data | {audit_non_hmac_response_keys} | .[] |= (. + ["error"] | unique)' | ${program} write
+          sys/mounts/${mount}tune -`
       - when: is_unexplained && plugin in ["jwt", "oidc"]
         say: If the issuer has rotated its keys, check that the active node gets the new ones from ${backend}.
       - when: has(steps.log) && !steps.log.permitted

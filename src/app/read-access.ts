@@ -52,7 +52,7 @@ function exporterRules(config: PolicyConfig): readonly PolicyRule[] {
 
 /** These optional rules let sealwatch explain a denial by its policy rule, and show groups and entities by name. */
 const EXPLAINING_POLICY: readonly PolicyRule[] = [
-  ...withChildNamespaces([{ path: "sys/policies/acl/*", capabilities: ["read"], isOptional: true }]),
+  ...withChildNamespaces([{ path: "sys/policies/acl/*", capabilities: ["read", "list"], isOptional: true }]),
   { path: "identity/entity/id/*", capabilities: ["read"], isOptional: true },
   { path: "identity/group/id/*", capabilities: ["read"], isOptional: true },
 ];

@@ -11,8 +11,23 @@ type Cli = (subcommand: string, ...words: readonly string[]) => string;
 
 type Template = { readonly purpose: string; readonly render: (cli: Cli, names: readonly string[]) => string };
 
+/** A jq filter that turns OpenBao's response for a policy into the request that writes the same policy again. */
+export const POLICY_SETTINGS = ".data | .cas = .version | del(.name, .modified, .version)";
+
+/** Fails unless both versions were read and have data. The write fails if someone else has written meanwhile. */
+const MERGE_VERSIONS =
+  "input.data as $old | input.data | {data: (($old.data | objects) + (.data | objects)), options: {cas: .metadata.version}}";
+
 function stanzaOf(path: string, capabilities: string): string {
   return shellWord(renderPolicyRule({ path, capabilities: capabilities.split(",") }));
+}
+
+/**
+ * Reads an object, and writes back what a jq filter makes of it. If the read or jq fails, the write gets no input and
+ * changes nothing.
+ */
+function rewrite(cli: Cli, path: string, filter: string): string {
+  return `${cli("read", "-format=json", path)} | jq ${shellWord(filter)} | ${cli("write", path)} -`;
 }
 
 const TEMPLATES = {
@@ -22,14 +37,32 @@ const TEMPLATES = {
     render: (cli, [policy = "", path = "", capabilities = ""]) =>
       String.raw`old=$(${cli("policy read", policy)}) && printf '%s\n' "$old" ${stanzaOf(path, capabilities)} | ${cli("policy write", policy)} -`,
   },
+  "add-stanza-with-settings": {
+    purpose: "To add the stanza, and keep the policy's settings",
+    render: (cli, [policy = "", path = "", capabilities = ""]) => {
+      const addition = JSON.stringify(`\n${renderPolicyRule({ path, capabilities: capabilities.split(",") })}\n`);
+      return rewrite(cli, `sys/policies/acl/${policy}`, `${POLICY_SETTINGS} | .policy += ${addition}`);
+    },
+  },
   "create-policy": {
     purpose: "To create the policy",
     render: (cli, [policy = "", path = "", capabilities = ""]) =>
       `! ${cli("policy read", policy)} && echo ${stanzaOf(path, capabilities)} | ${cli("policy write", policy)} -`,
   },
-  rollback: {
-    purpose: "To roll it back",
-    render: (cli, [secret = "", version = ""]) => cli("kv rollback", `-version=${version}`, secret),
+  // A group of one member gives the policy at once, and without rewriting the entity's own list of policies.
+  "give-policy": {
+    purpose: "To give the policy to the caller alone",
+    render: (cli, [policy = "", entity = ""]) =>
+      cli("write", `identity/group/name/${policy}`, `policies=${policy}`, `member_entity_ids=${entity}`),
+  },
+  // `kv rollback` would drop the keys and values that were written since, which another client may need by now.
+  "restore-keys": {
+    purpose: "To restore the lost keys, and keep the present ones",
+    render: (cli, [mount = "", secret = "", version = ""]) => {
+      const path = `${mount}data/${secret}`;
+      const reads = `${cli("read", "-format=json", path, `version=${version}`)} && ${cli("read", "-format=json", path)}`;
+      return `(${reads}) | jq -n ${shellWord(MERGE_VERSIONS)} | ${cli("write", path)} -`;
+    },
   },
   undelete: {
     purpose: "To undelete it",
@@ -54,8 +87,13 @@ const TEMPLATES = {
       unlock(cli, mount, `$(${cli("read", "-field=role_id", `${mount}role/${role}/role-id`)})`),
   },
   "show-errors": {
-    purpose: "To see the full error from now on, replace the mount's list of keys that are not hashed",
-    render: (cli, [mount = ""]) => cli("write", `sys/mounts/${mount}tune`, "audit_non_hmac_response_keys=error"),
+    purpose: "To see the full error from now on",
+    render: (cli, [mount = ""]) =>
+      rewrite(
+        cli,
+        `sys/mounts/${mount}tune`,
+        '.data | {audit_non_hmac_response_keys} | .[] |= (. + ["error"] | unique)',
+      ),
   },
   read: { purpose: "To see the settings", render: (cli, [path = ""]) => cli("read", path) },
 } satisfies Record<string, Template>;

@@ -55,14 +55,34 @@ describeOnBoth(["vault", "openbao"], "the commands for a failing client", (produ
     ]);
   });
 
-  it("undeletes the newest version of a secret, and rolls it back", async () => {
-    for (const value of ["old", "new"]) await call("POST", "store/data/db", { data: { value } });
+  it("gives a policy to one entity, which keeps its own", async () => {
+    const { id } = (await call("POST", "identity/entity", { name: "ann", policies: ["first"] })).data;
+
+    for (let round = 0; round < 2; round++) await run("give-policy", "ann-1", id);
+
+    expect((await call("GET", `identity/entity/id/${id}`)).data.policies).toEqual(["first"]);
+    expect((await call("GET", "identity/group/name/ann-1")).data).toMatchObject({
+      policies: ["ann-1"],
+      member_entity_ids: [id],
+    });
+  });
+
+  it("undeletes the newest version of a secret, and restores its lost keys beside the new ones", async () => {
+    const current = async () => (await call("GET", "store/data/db")).data.data;
+    for (const data of [
+      { lost: "old", value: "old" },
+      { value: "new", added: "new" },
+    ])
+      await call("POST", "store/data/db", { data });
+    await call("POST", "store/metadata/db", { cas_required: true });
     await call("DELETE", "store/data/db");
 
+    expect((await run("restore-keys", "store/", "db", "1")).code).not.toBe(0);
     await run("undelete", "store/", "db");
-    expect((await call("GET", "store/data/db")).data.data).toEqual({ value: "new" });
-    await run("rollback", "store/db", "1");
-    expect((await call("GET", "store/data/db")).data.data).toEqual({ value: "old" });
+    expect((await run("restore-keys", "store/", "db", "9")).code).not.toBe(0);
+    expect(await current()).toEqual({ value: "new", added: "new" });
+    await run("restore-keys", "store/", "db", "1");
+    expect(await current()).toEqual({ lost: "old", value: "new", added: "new" });
   });
 
   it("issues a secret ID, and lifts the lockout of its role", async () => {
@@ -99,5 +119,18 @@ describeOnBoth(["vault", "openbao"], "the commands for a failing client", (produ
     await run("show-errors", "auth/people/");
 
     expect((await run("read", "sys/auth/people/tune")).printed).toMatch(/audit_non_hmac_response_keys +\[error\]/u);
+  });
+
+  it("keeps the keys that a mount already logs in full", async () => {
+    const settings = { audit_non_hmac_response_keys: ["metadata"], audit_non_hmac_request_keys: ["options"] };
+    await call("POST", "sys/mounts/store/tune", settings);
+
+    for (let round = 0; round < 2; round++) await run("show-errors", "store/");
+
+    expect((await call("GET", "sys/mounts/store/tune")).data).toMatchObject({
+      ...settings,
+      audit_non_hmac_response_keys: ["error", "metadata"],
+    });
+    expect((await run("show-errors", "missing/")).code).not.toBe(0);
   });
 });

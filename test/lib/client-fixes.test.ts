@@ -15,11 +15,9 @@ it.each(["a b", "$(id)", "-force", "../sys", "a'b", "*", "+", "a…", "", "a\nb"
 );
 
 it("gives a runbook only its own commands, whatever text it is given", () => {
-  const fixes = [{ kind: "rollback", namespace: "team/", names: ["secret/a", "2"] }] as const;
+  const fixes = [{ kind: "read", namespace: "team/", names: ["pki/roles/a"] }] as const;
   const text = `${writeFixes(fixes)}\nread  $(id)\nconstructor  a\nrm -rf`;
 
   expect(readFixes(text)).toEqual(fixes);
-  expect(nodeCommand("fix", [], { product: "openbao" }, text)).toBe(
-    "bao kv rollback -namespace=team/ -version=2 secret/a",
-  );
+  expect(nodeCommand("fix", [], { product: "openbao" }, text)).toBe("bao read -namespace=team/ pki/roles/a");
 });

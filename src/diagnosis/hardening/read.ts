@@ -4,7 +4,7 @@ import type { PolicyRule } from "../../lib/vault-policy.ts";
 import type { Product, VaultCluster } from "../../vault/cluster.ts";
 import type { PodNetwork } from "../../vault/discovery/network-policies.ts";
 import { declaredAuditDevices, sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
-import { policySource } from "../../vault/endpoints/hardening.ts";
+import { aclPolicy } from "../../vault/endpoints/hardening.ts";
 import { policyNames } from "../../vault/endpoints/inventory.ts";
 import { childNamespaces } from "../../vault/endpoints/namespaces.ts";
 import { tokenAccessors, tokenByAccessor, type FoundToken } from "../../vault/endpoints/tokens.ts";
@@ -37,7 +37,11 @@ export const ROOT_TOKENS_POLICY: readonly PolicyRule[] = [
 export type RootToken = Pick<FoundToken, "path" | "expires"> & { readonly accessorStart: string };
 
 /** `grants` is undefined if the text was not understood. */
-export type Policy = { readonly name: string; readonly grants: readonly Grant[] | undefined };
+export type Policy = {
+  readonly name: string;
+  readonly grants: readonly Grant[] | undefined;
+  readonly hasSettings?: boolean;
+};
 
 export type ClusterReading = {
   readonly config: Pick<ClusterConfig, "name" | "namespace" | "nodes" | "discovery" | "restoreDrill">;
@@ -116,7 +120,10 @@ async function walkPolicies(node: VaultNode, options: ReadOptions): Promise<Walk
   options.onWalk?.("policies", Math.min(names.length, options.maxRequests));
   return await walk(
     names,
-    async (name) => [{ name, grants: grantsOf(await node.read(policySource(name), call)) }],
+    async (name) => {
+      const { source, hasSettings } = await node.read(aclPolicy(name), call);
+      return [{ name, grants: grantsOf(source), hasSettings }];
+    },
     options,
   );
 }

@@ -1,6 +1,5 @@
-import { renderPolicyRule } from "../../lib/vault-policy.ts";
 import { findParameterViolation, findUncheckedLimits } from "./limits.ts";
-import { findDecidingRules, hasWildcard, matches, otherSlash } from "./match-rules.ts";
+import { findDecidingRules, matches, otherSlash } from "./match-rules.ts";
 import { possibleSpellings, possibleSudo, type MountedPath } from "./mount-traits.ts";
 import { findNearestRule } from "./nearest-rule.ts";
 import { mergeCapabilities } from "./parse-policy.ts";
@@ -21,16 +20,14 @@ export type AclRequest = Server &
 
 export type AclDecision = {
   /**
-   * `grant`, if it is set, fixes `no-rule`, `deny` and `lacks`. `limited`: a parameter is refused. `template`: a rule
-   * would match for another identity. `unknown`: the result depends on something that cannot be read.
+   * `limited`: a parameter is refused. `template`: a rule would match for another identity. `unknown`: the result
+   * depends on something that cannot be read.
    */
   readonly verdict: "allowed" | "no-rule" | "template" | "deny" | "lacks" | "limited" | "unknown";
   /** Whole sentences. Text of a policy is in backticks. */
   readonly facts: readonly string[];
   /** The rule that decides, or else the nearest one. */
   readonly rule?: Rule | undefined;
-  /** The capabilities of the narrowest stanza that allows the request. Its path is the request's own. */
-  readonly grant?: readonly string[] | undefined;
 };
 
 /** One way in which the server may treat a request. */
@@ -61,12 +58,10 @@ export function evaluateRequest(rules: readonly Rule[], request: AclRequest): Ac
   }
   const result = denied ?? results.find(({ decision }) => decision.verdict === "unknown") ?? allowed;
   if (result === undefined) throw new Error("a request has at least one reading");
-  const { path, deciding, decision } = result;
+  const { path, decision } = result;
   const isAsSent = path === request.namespace + request.path;
   const facts = [...(isAsSent ? [] : [`The server compares the rules with ${quote(path)}.`]), ...decision.facts];
-  // A stanza is offered only if it has the same effect in every reading.
-  const isCertain = isAsSent && results.every((each) => each.path === path && each.deciding[0] === deciding[0]);
-  return { ...decision, facts, grant: isCertain ? decision.grant : undefined };
+  return { ...decision, facts };
 }
 
 /** The distinct readings, with the most likely first. */
@@ -120,13 +115,12 @@ function describeDoubt([denied, allowed]: readonly [Reading, Reading], request: 
 function evaluateReading(reading: Reading, request: AclRequest, rules: readonly Rule[]): AclDecision {
   const {
     path,
-    needs,
     deciding: [rule, ...alike],
   } = reading;
   if (rule !== undefined) return evaluateDeciding({ ...reading, deciding: [rule, ...alike] }, request, rules);
   const nearest = findNearestRule(rules, path, request.hasEntity);
   const facts = [`No rule matches ${quote(path)}.`, ...(nearest ? [nearest.says] : [])];
-  return { verdict: nearest?.isOfIdentity ? "template" : "no-rule", rule: nearest?.rule, facts, grant: needs };
+  return { verdict: nearest?.isOfIdentity ? "template" : "no-rule", rule: nearest?.rule, facts };
 }
 
 function evaluateDeciding(
@@ -159,23 +153,7 @@ function evaluateDeciding(
         ? [`The rule ${quoteRule(outranked)} would allow it, but only the most specific rule counts.`]
         : []),
     ],
-    grant: grantBeside(deciding, lacking, path),
   };
-}
-
-/**
- * A stanza for the exact path overrides every other pattern there. So the new stanza repeats their capabilities, and
- * none is offered if that would drop a limit.
- */
-function grantBeside(
-  deciding: readonly Rule[],
-  lacking: readonly string[],
-  path: string,
-): readonly string[] | undefined {
-  const held = mergeCapabilities(deciding);
-  if (deciding[0]?.pattern === path) return held.includes("deny") ? undefined : lacking;
-  if (deciding.some(({ limits }) => limits.length > 0)) return undefined;
-  return [...held.filter((capability) => capability !== "deny"), ...lacking];
 }
 
 const TAKE_PARAMETERS: ReadonlySet<string> = new Set(["read", "create", "update", "patch"]);
@@ -197,13 +175,4 @@ function evaluateLimits(deciding: readonly [Rule, ...Rule[]], { operation, param
         rule,
         facts: [`${subject} It ${limits}, and it is unknown whether the request meets that.`],
       };
-}
-
-/**
- * `path` is relative to the policy's namespace. Returns undefined unless the path is certainly literal, without a
- * wildcard or a template.
- */
-export function renderStanza(path: string, capabilities: readonly string[]): string | undefined {
-  const isLiteral = /^[\w@:=,~+/. -]+$/u.test(path) && !hasWildcard(path) && !path.startsWith("/");
-  return isLiteral ? renderPolicyRule({ path, capabilities }) : undefined;
 }

@@ -1,11 +1,11 @@
 /* What the request itself shows: the rule that denies it, or a path that is not the one that was meant. */
-import { policyOf } from "../../audit-log/activity/change.ts";
 import { quote } from "../policies/quote-policy.ts";
 import type { Remedy } from "./answer.ts";
 import type { WhyContext } from "./context.ts";
 import { DENIAL_ADVICE, explainDenial, type Denial, type DenialAccount } from "./explain-denial.ts";
 import type { ExplainedFlow } from "./find-cause.ts";
 import { describeMounts, findKvMismatch, findSimilarPath, type PathHint } from "./path-hints.ts";
+import { placeStanza } from "./place-stanza.ts";
 
 /** A finding's remedy replaces the remedy of the failure's cause. */
 export type Finding = { readonly facts: readonly string[]; readonly remedy?: Remedy | undefined };
@@ -30,7 +30,7 @@ export function examineRequest(failing: ExplainedFlow, context: WhyContext): Fin
   const secret = secretBehind(request, context);
   const { facts, remedy } = examineDenial(failing, secret, context);
   return {
-    facts: [`The CLI sends this request before it reads ${quote(secret.namespace + secret.path)}.`, ...facts],
+    facts: [`The CLI sends this request before it reads or writes ${quote(secret.namespace + secret.path)}.`, ...facts],
     remedy,
   };
 }
@@ -56,15 +56,15 @@ function examinePath(failing: ExplainedFlow, context: WhyContext): Finding {
 }
 
 function examineDenial(failing: ExplainedFlow, request: Request, context: WhyContext): Finding {
-  const { first, flow, change, others, cause } = failing;
-  const { parameters, policies, tokenNamespace, entity, role, difference } = first;
-  const preferred = [...[change, ...others].flatMap((each) => (each && policyOf(each)) ?? []), flow.caller, role];
-  const denial = { ...request, parameters, policies, tokenNamespace, entity, preferred };
+  const { first, flow, cause } = failing;
+  const { parameters, policies, tokenNamespace, entity, difference } = first;
+  const denial = { ...request, parameters, policies, tokenNamespace, entity };
   const explain = (other: Partial<Denial>): DenialAccount => {
     const asked = { ...denial, ...other };
     return explainDenial({ ...asked, mount: mountOf(flow, asked) }, { ...context, changes: context.activity.changes });
   };
-  const { verdict, facts, ...grant } = explain({});
+  const account = explain({});
+  const { verdict, facts } = account;
   const meant = findMeantPath(failing, verdict, context);
   const elsewhere = { namespace: "", path: meant?.path ?? "", tokenNamespace: tokenNamespace ?? "" };
   if (meant !== undefined && (meant.isCertain || explain(elsewhere).verdict === "allowed"))
@@ -72,7 +72,23 @@ function examineDenial(failing: ExplainedFlow, request: Request, context: WhyCon
   const lost = difference?.lostPolicies ?? [];
   if (lost.length > 0 && verdict !== "allowed" && explain({ policies: lost }).verdict === "allowed")
     return describeLostPolicy(failing, verdict === "unread" ? facts : []);
-  return { facts, remedy: outweighsCause(verdict, cause) ? { ...grant, advice: DENIAL_ADVICE[verdict] } : undefined };
+  return outweighsCause(verdict, cause) ? withRemedy(account, failing, context) : { facts };
+}
+
+function withRemedy(
+  { verdict, facts: denial, grant }: DenialAccount,
+  { first: { entity, policies }, flow, cause }: ExplainedFlow,
+  context: WhyContext,
+): Finding {
+  // A template is meant to keep callers apart, so no command overrides it.
+  if (grant === undefined || verdict === "template")
+    return { facts: denial, remedy: { advice: DENIAL_ADVICE[verdict], stanza: grant?.proposal.text, fixes: [] } };
+  const { changes, holders } = context.activity;
+  const caller = { name: flow.caller, entity, policies };
+  const { facts, advice, ...remedy } = placeStanza(grant, caller, { ...context, changes, holders });
+  const restore =
+    cause === "policy-changed" ? "If the change to its policy was a mistake, have its author undo it. " : "";
+  return { facts: [...denial, ...facts], remedy: { ...remedy, advice: restore + advice } };
 }
 
 /** The mount that the audit log names for the flow, if that mount serves the request. */

@@ -30,6 +30,9 @@ export function explainFailure(group: FailureGroup, context: WhyContext): Accoun
     facts: [
       ...(isMixed ? [`Their policies differ, and the following is about \`${flow.caller}\`.`] : []),
       ...describeCause(lead, finding, context),
+      ...(remedy.stanza !== undefined && group.some((each) => each.flow.caller !== flow.caller)
+        ? [`The stanza is only for \`${flow.caller}\`. For another caller, ask again with its name.`]
+        : []),
       ...(later && later.error !== first.error ? [`Its error is now \`${later.error}\`.`] : []),
       ...(first.stage === "mount" ? describeLogLines(onset, context) : []),
     ],

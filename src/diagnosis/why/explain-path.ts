@@ -1,12 +1,12 @@
 /* `why --policies`: what a token with these policies may do at a path. It needs no audit log. */
-import { renderFix, isSafeFix } from "../../lib/client-fixes.ts";
 import { codeList } from "../audit/describe-change.ts";
 import { quote } from "../policies/quote-policy.ts";
 import type { WhyEntry } from "./answer.ts";
 import { readExistence, readTraits, type EndpointTraits, type MountedRequest } from "./endpoint-traits.ts";
-import { DENIAL_ADVICE, explainDenial, type DenialAccount, type PolicyContext } from "./explain-denial.ts";
+import { DENIAL_ADVICE, explainDenial, type DenialAccount } from "./explain-denial.ts";
 import type { Lookup } from "./lookups.ts";
 import { findKvMismatch, mountsOf } from "./path-hints.ts";
+import type { PolicyContext } from "./read-policies.ts";
 
 export type PathQuestion = {
   readonly namespace: string;
@@ -35,22 +35,23 @@ export function explainPath(question: PathQuestion, context: Omit<PolicyContext,
   const path = mismatch?.isCertain ? mismatch.path.slice(namespace.length) : typed;
   const request = { namespace, path, mount: mounts?.find((each) => path.startsWith(each.path)) };
   const explain = (operation: string, isDescribedAsSudo?: boolean): Account => {
-    const unknown = { entity: undefined, parameters: undefined, preferred: [] };
+    const unknown = { entity: undefined, parameters: undefined };
     const denial = { ...request, ...unknown, policies, operation, isDescribedAsSudo, tokenNamespace: namespace };
     return { ...explainDenial(denial, { ...context, changes: [] }), operation };
   };
   // The policies are read first, because a failed read ends all reading.
   const asked = explain(question.operation);
   const isUnmounted = mounts !== undefined && request.mount === undefined;
-  const { verdict, operation, facts, stanza, fixes } = applyTraits(asked, { ...request, isUnmounted }, explain, lookup);
+  const { verdict, operation, facts, grant } = applyTraits(asked, { ...request, isUnmounted }, explain, lookup);
   const may = { allowed: "may", unknown: "may or may not", unread: "may or may not" }[verdict as string] ?? "may not";
   return {
     verdict,
     headline: `A token with ${codeList(policies, 5)} ${may} ${operation} ${quote(namespace + path)}`,
     facts: [...(mismatch?.isCertain ? [mismatch.says] : []), ...facts],
     advice: ADVICE[verdict],
-    stanza,
-    commands: fixes.filter(isSafeFix).map((fix) => renderFix(fix, context.product)),
+    stanza: grant?.proposal.text,
+    // Without an audit log, nothing shows who else has these policies.
+    commands: [],
   };
 }
 
@@ -76,7 +77,6 @@ function applyTraits(
     return {
       verdict: "allowed",
       operation,
-      fixes: [],
       facts: ["This path needs no token, so no policy applies to it."],
     };
   if (asked.verdict === "unread") return asked;
@@ -94,11 +94,11 @@ function withoutEndpoint(account: Account, { isUnmounted, mount }: Request): Acc
   // The path may be one for `kv get`, which only the mount's type would tell.
   if (mount === undefined) return inDoubt(account, NO_MOUNTS);
   const { verdict, operation, facts } = account;
-  return { verdict, operation, fixes: [], facts: [...facts, "The server has no endpoint at this path."] };
+  return { verdict, operation, facts: [...facts, "The server has no endpoint at this path."] };
 }
 
 function inDoubt({ operation, facts }: Account, doubt: string): Account {
-  return { verdict: "unknown", operation, facts: [doubt, ...facts], fixes: [] };
+  return { verdict: "unknown", operation, facts: [doubt, ...facts] };
 }
 
 /** A client only writes. The server decides whether that is a `create` or an `update`. */

@@ -49,10 +49,10 @@ export function explainLostKeys({ flow, loss, readers }: LostKeys, { now, activi
     readers.length > 1,
   ];
   const verb = restoredAt === undefined ? `get${several ? "" : "s"}` : "got";
-  const rollback: ClientFix = {
-    kind: "rollback",
+  const restore: ClientFix = {
+    kind: "restore-keys",
     namespace,
-    names: [secret.slice(namespace.length), String(goodVersion)],
+    names: [mount.slice(namespace.length), secret.slice(mount.length), String(goodVersion)],
   };
   return {
     headline: `${who} ${verb} \`${secret}\` without ${codeList(lost, 4)} ${restoredAt === undefined ? "since" : "from"} ${formatTime(at, now)}`,
@@ -70,7 +70,7 @@ export function explainLostKeys({ flow, loss, readers }: LostKeys, { now, activi
     advice:
       goodVersion === undefined
         ? "A write replaces all keys of a secret, and version 1 of the KV engine keeps no old values. Unless the keys were removed on purpose, write the secret again with all of them."
-        : "A write replaces all keys of a secret. Unless the keys were removed on purpose, roll the secret back, and then add any new key with `kv patch`.",
-    fixes: goodVersion === undefined ? [] : [rollback].filter(isSafeFix),
+        : "A write replaces all keys of a secret. Unless the keys were removed on purpose, restore them from the older version. `kv patch` changes some keys and keeps the others.",
+    fixes: goodVersion === undefined ? [] : [restore].filter(isSafeFix),
   };
 }

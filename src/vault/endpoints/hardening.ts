@@ -29,11 +29,22 @@ export const securitySettings: Endpoint<SecuritySettings> = {
   response: enveloped(SecuritySettings),
 };
 
-/** `GET sys/policies/acl/<name>` (`read`): the HCL or JSON as it was written; empty for `root`. */
-export function policySource(name: string): Endpoint<string> {
-  return {
-    path: `sys/policies/acl/${escapePath(name)}`,
-    token: "read",
-    response: enveloped(z.object({ policy: z.string() })).transform(({ policy }) => policy),
-  };
+const AclPolicy = z
+  .object({
+    policy: z.string(),
+    expiration: z.string().nullish(),
+    cas_required: z.boolean().optional(),
+    allow_slashes_in_identity_templates: z.boolean().optional(),
+    allow_wildcards_in_identity_templates: z.boolean().optional(),
+  })
+  .transform(({ policy, ...settings }) => ({
+    /** The HCL or JSON as it was written; empty for `root`. */
+    source: policy,
+    /** Only OpenBao has settings for a policy. `bao policy write` resets them. */
+    hasSettings: Object.values(settings).some(Boolean),
+  }));
+
+/** `GET sys/policies/acl/<name>` (`read`). */
+export function aclPolicy(name: string): Endpoint<Parsed<typeof AclPolicy>> {
+  return { path: `sys/policies/acl/${escapePath(name)}`, token: "read", response: enveloped(AclPolicy) };
 }

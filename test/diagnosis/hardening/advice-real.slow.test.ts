@@ -42,7 +42,7 @@ describe("the advice of sealwatch doctor --hardening", () => {
           await writeFile(serverFile, change(await readFile(serverFile, "utf8")));
 
         const checked = await prepareCheck(server, home);
-        await checked.root("PUT", "sys/policies/acl/admins", { policy: 'path "*" { policy = "sudo" }' });
+        await checked.root("PUT", "sys/policies/acl/admins", { policy: 'path "*" { policy = "sudo" }', ttl: "24h" });
         const token = join(home, "token");
         await writeFile(token, await checked.createToken("hardening", "snapshots", "drill"));
         if (product === "vault") for (const name of ["a", "b"]) await checked.root("DELETE", `sys/audit/file-${name}`);
@@ -116,6 +116,9 @@ describe("the advice of sealwatch doctor --hardening", () => {
         await shell(save);
         await shell(String.raw`sed -i 's|"\*"|"secret/app/*"|' policy-1.hcl`);
         await shell(write);
+        // Only OpenBao has policies that expire.
+        const admins = await checked.root("GET", "sys/policies/acl/admins");
+        expect("expiration" in admins.data).toBe(product === "openbao");
 
         await follow("network-policy");
 

@@ -122,7 +122,7 @@ describe("without a threshold, and without an alert", () => {
     const { text, commands } = await ask(traffic);
 
     expect(text).toMatch(/`user`, `password`[^]*`operator` wrote version 5/u);
-    expect(commands).toEqual(["vault kv rollback -version=4 secret/shop/db"]);
+    expect(commands).toEqual([expect.stringContaining("secret/data/shop/db version=4")]);
     traffic.repeat(2, [secretOf(7, "user", "password")]);
     expect((await ask(traffic)).entries).toMatchObject([{ rank: "over", advice: "", commands: [] }]);
   });

@@ -27,7 +27,7 @@ describe("a denial", () => {
   ])("names the nearest rule %s, and the stanza for exactly its path", async (path, says) => {
     const { text, first } = await explain(
       shop,
-      policiesOf({ shop: rule("pki/issue/shop", "update") + rule(path, "read list") }),
+      policiesOf({ shop: rule("pki/issue/shop", "update") + rule(path, "read") }),
     );
 
     expect(text).toContain(`\`${path}\``);
@@ -45,8 +45,14 @@ describe("a denial", () => {
     expect(first?.stanza).toContain('["list", "read"]');
   });
 
+  it("keeps the list of the folder that has the path's name", async () => {
+    const { first } = await explain(shop, policiesOf({ shop: rule("secret/data/shop/db/*", "list") }));
+
+    expect(first?.stanza).toContain('["list", "read"]');
+  });
+
   it.each([
-    ["create", "secret/data/shop/db", '["create"]'],
+    ["create", "secret/data/shop/db", '["create", "update"]'],
     ["update", "sys/auth/team", '["update", "sudo"]'],
     ["list", "secret/metadata/shop/", '["list"]'],
   ])("of %s %s needs %s", async (operation, path, capabilities) => {
@@ -58,7 +64,6 @@ describe("a denial", () => {
   it.each([
     ["a deny", { shop: rule("secret/*", "deny") }, shop],
     ["a limit that a stanza would lift", { shop: rule("secret/*", "list", 'max_wrapping_ttl = "1m"') }, shop],
-    ["a policy in JSON", { shop: '{"path": {"secret/shop/*": {"capabilities": ["read"]}}}' }, shop],
     ["a path that would be a wildcard", { shop: "" }, read("shop", "secret/data/+/db")],
     ["a path with a star", { shop: "" }, read("shop", "secret/data/*")],
     ["a path that is no plain name", { shop: "" }, read("shop", "secret/data/a b")],
@@ -72,7 +77,7 @@ describe("a denial", () => {
   it("never adds to the policy that every token has, and creates one that is missing", async () => {
     const vault = policiesOf({ default: rule("secret/shop/*", "read") });
 
-    expect((await explain(shop, vault, { policies: ["default"] })).commands).toEqual([]);
+    expect((await explain(shop, vault, { policies: ["default"] })).commands?.join()).not.toContain("default");
     expect((await explain(shop, vault)).first?.fixes).toMatchObject([
       { kind: "create-policy", names: ["shop", shop.request.path, "read"] },
     ]);
@@ -153,10 +158,10 @@ describe("the reads of polls", () => {
     for (let round = 0; round < 4; round++) await poll([shop, denied(read("catalog"))]);
     expect(paths).toEqual([]);
     for (let round = 0; round < 20; round++) await poll([denied(shop)]);
-    expect(paths).toHaveLength(3);
+    expect(paths).toHaveLength(4);
     traffic.add(write("sys/policies/acl/shop", { policy: hashed("new") }));
     for (let round = 0; round < 4; round++) await poll([denied(shop)]);
-    expect(paths.slice(3)).toEqual(["sys/policies/acl/shop"]);
+    expect(paths.slice(4)).toEqual(["sys/policies/acl/shop", "sys/policies/acl"]);
   });
 
   it("give a group its name, in the cause and in the list of changes", async () => {

@@ -1,3 +1,4 @@
+import { POLICY_SETTINGS } from "../../../lib/client-fixes.ts";
 import { plain } from "../../../lib/plain-text.ts";
 import { shellWord } from "../../../lib/shell-word.ts";
 import { bad, counted, good, listed, MAX_NAMED, binaryOf, unknown } from "../point.ts";
@@ -52,15 +53,17 @@ function gapsIn({ listed: all, read, found, cutShort }: Walk<Policy>, { namespac
   ];
 }
 
-function narrow({ name }: Policy, number: number, evidence: Evidence): readonly FixStep[] {
+function narrow({ name, hasSettings }: Policy, number: number, evidence: Evidence): readonly FixStep[] {
   const { namespace } = evidence.config;
-  const target = `${namespace === undefined ? "" : `-namespace=${shellWord(namespace)} `}-- ${shellWord(plain(name))}`;
+  const options = `${namespace === undefined ? "" : `-namespace=${shellWord(namespace)} `}--`;
+  const [target, path] = ["", "sys/policies/acl/"].map((folder) => `${options} ${shellWord(folder + plain(name))}`);
   const [binary, file] = [binaryOf(evidence), `policy-${number}.hcl`];
+  const withSettings = `${binary} read -format=json ${path} | jq --rawfile text ${file} '${POLICY_SETTINGS} | .policy = $text' | ${binary} write ${path} -`;
   return [
     { text: "Save the policy:", command: `${binary} policy read ${target} > ${file}` },
     {
       text: "Replace that rule with the paths that its holders use, which the audit log shows, and write it back:",
-      command: `${binary} policy write ${target} ${file}`,
+      command: hasSettings ? withSettings : `${binary} policy write ${target} ${file}`,
     },
   ];
 }

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import { evaluateRequest, renderStanza } from "../../../../src/diagnosis/policies/evaluate-request.ts";
+import { evaluateRequest } from "../../../../src/diagnosis/policies/evaluate-request.ts";
 import { findDecidingRules } from "../../../../src/diagnosis/policies/match-rules.ts";
 import { mergeCapabilities, parsePolicy } from "../../../../src/diagnosis/policies/parse-policy.ts";
+import { proposeStanza } from "../../../../src/diagnosis/policies/propose-stanza.ts";
 import { possibleReleases } from "../../../../src/diagnosis/policies/releases.ts";
 import { rulesOf } from "../../../../src/diagnosis/policies/rules.ts";
 import { randomPath, randomPolicy } from "../../../diagnosis/policies/random-policies.ts";
@@ -51,10 +52,10 @@ export const policy = fuzzerOf({
   read: ({ source, path, operation }) => {
     if (parsePolicy(source) === undefined) return false;
     const request = { ...SERVER, namespace: "", path, operation, parameters: [], hasEntity: false } as const;
-    const { facts, grant } = evaluateRequest(rulesIn(source), request);
+    const { facts, verdict } = evaluateRequest(rulesIn(source), request);
     for (const fact of facts)
       assert.match(fact.replaceAll(/`[^`\n]*`/gu, ""), /^[\w .,'()]*$/u, "a policy's text left its span");
-    const stanza = grant && renderStanza(path, grant);
+    const stanza = verdict === "allowed" ? undefined : proposeStanza(rulesIn(source), request, "")?.text;
     if (stanza === undefined) return true;
     const heldWith = (...sources: readonly string[]) =>
       mergeCapabilities(

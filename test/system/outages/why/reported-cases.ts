@@ -58,7 +58,7 @@ export const putDropsKeys: CaseSetUp = async ({ admin, operator, createApplicati
       if ((await instances[0].read(secret)).data["data"]["password"] === undefined) throw new Error("no password");
     },
     inject: () => operator.write(secret, { data: { pool_size: "20" } }),
-    shows: [named(name), /`password`/u, /`operator` wrote version 3/u, /kv rollback -version=2/u],
+    shows: [named(name), /`password`/u, /`operator` wrote version 3/u, /\/db version=2/u],
   };
 };
 

@@ -91,14 +91,14 @@ describeOnBoth(["vault", "openbao", "postgresql"], "why a client fails", (produc
     expect(list.match(/secret\/staging\/db/gu)).toHaveLength(1);
   });
 
-  it("explains a path for policies with a person's own token, and its command allows no more than that", async () => {
+  it("explains a path for policies with a person's own token, and its stanza allows no more than that", async () => {
     const { type, admin, createApplication } = environment;
-    const { instances } = await createApplication("audit", {}, 1);
+    const { instances, policy } = await createApplication("audit", {}, 1);
     const ask = async () => await type("sealwatch why --policies default,audit secret/orders/db");
     const denied = await ask();
-    const [command] = commandsIn(denied.printed.replaceAll("\r", ""));
+    const [, stanza] = /`(path "[^`]*)`/u.exec(denied.printed);
     await expect(instances[0].read("secret/data/orders/db")).rejects.toThrow(/^403/u);
-    await type(command);
+    await admin.write("sys/policies/acl/audit", { policy: `${policy.policy}\n${stanza}` });
 
     expect([denied.code, (await ask()).code]).toEqual([1, 0]);
     await instances[0].read("secret/data/orders/db");
