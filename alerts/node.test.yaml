@@ -26,6 +26,29 @@ tests:
                 Next: look at its machine, its process and the network between it and sealwatch, and bring it back with its data, unless it was removed from the cluster. wrong-cluster means that its address points to another cluster: correct the address. The runbook distinguishes an unreachable node from a lost one; remove it from raft only when its machine is gone for good.
               runbook_url: "https://sealwatch.example.org/runbooks/lost-peer?cluster=prod&node=vault-2"
 
+  - name: "fires: with the installation first, if the node needs a newer version"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_node_up{vault_cluster="prod",vault_node="vault-2"}', values: "0x30" }
+      - series: 'sealwatch_node_failure_info{vault_cluster="prod",vault_node="vault-2",reason="unreachable"}'
+        values: "1x30"
+      - { series: 'sealwatch_cluster_unsealed_nodes{vault_cluster="prod"}', values: "2x30" }
+      - { series: 'sealwatch_cluster_expected_nodes{vault_cluster="prod"}', values: "3x30" }
+      - series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-2",problem="outdated-version"}'
+        values: "1x30"
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: VaultNodeUnreachable
+        exp_alerts:
+          - exp_labels: { severity: warning, runbook: lost-peer, vault_cluster: prod, vault_node: vault-2 }
+            exp_annotations:
+              summary: "vault-2 of prod does not answer"
+              description: >-
+                sealwatch gets no valid response from vault-2: unreachable.
+                Unsealed nodes: 2 of 3.
+                Next: Install the newer version on vault-2 before you start or unseal it. look at its machine, its process and the network between it and sealwatch, and bring it back with its data, unless it was removed from the cluster. wrong-cluster means that its address points to another cluster: correct the address. The runbook distinguishes an unreachable node from a lost one; remove it from raft only when its machine is gone for good.
+              runbook_url: "/runbooks/lost-peer?cluster=prod&node=vault-2"
+
   - name: "fires: when the read token expired and a voter then dies, so that nothing is known of raft"
     interval: 30s
     input_series:

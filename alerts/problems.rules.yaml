@@ -611,6 +611,34 @@ groups:
           summary: "Somebody has started to generate a root token or to rekey {{ $labels.vault_cluster }}."
           description: "Next: Ask the key holders whether it is theirs, and do not enter a share for an attempt that you did not see start. If it is nobody's, cancel it: `vault operator generate-root -cancel`, or `vault operator rekey -cancel -nonce=…` with the nonce that `-status` shows (for recovery keys, both with `-target=recovery`)."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultSealOutdated
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="outdated-seal"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultSealOutdated", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="outdated-seal"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: recover-cluster
+        annotations:
+          summary: "The seal of {{ $labels.vault_cluster }} was migrated, but {{ $labels.vault_node }} still has the old seal in its configuration."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='outdated-seal'}` $labels.vault_cluster $labels.vault_node | query }}The usual next step is not safe now: `sealwatch status` says why.{{ else }}Give {{ $labels.vault_node }} the `seal` configuration of the active node first, and only then start or restart it.{{ end }} No unsealing now: {{ $labels.vault_node }} needs the new seal in its configuration first, or it could migrate the seal back. No step-down now: {{ $labels.vault_node }} could take over with the old seal."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/recover-cluster?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultNodeOutdated
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="outdated-version"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultNodeOutdated", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="outdated-version"}) == 0
+        for: 1m
+        labels:
+          severity: warning
+          runbook: recover-cluster
+        annotations:
+          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} needs an upgrade: a newer version has been active, and an older one may misread its data."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='outdated-version'}` $labels.vault_cluster $labels.vault_node | query }}To go back to the older version instead, start the runbook rollback-upgrade. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Install the newer version on {{ $labels.vault_node }} first, and only then start or restart it. To go back to the older version instead, start the runbook rollback-upgrade.{{ end }} No unsealing now: {{ $labels.vault_node }} needs the newer version first. No step-down now: {{ $labels.vault_node }} could take over with its older version."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/recover-cluster?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultPkiExpiryImminent
         expr: |
           max by (vault_cluster, mount) (sealwatch_problem{problem="pki-expiry-imminent"}) == 1
@@ -854,6 +882,20 @@ groups:
           summary: "{{ $labels.vault_cluster }} has several leaders (split brain): writes to one do not reach the others."
           description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='two-leaders'}` $labels.vault_cluster $labels.vault_node | query }}They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer. The usual next step is not safe now: `sealwatch status` says why.{{ else }}They have one cluster id and separate data: a disk was copied, or `peers.json` was written on two sides. Find out whose data your clients need. Take the others out of the load balancer. Then stop them, empty their data directories and let them join again.{{ end }} No step-down now: the nodes do not follow one leader. No removal from raft now: it is not known which side has the data that is needed. No `peers.json` now: it would hide what was written on the other side."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultSealMigrationUnfinished
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="unfinished-seal-migration"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultSealMigrationUnfinished", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="unfinished-seal-migration"}) == 0
+        for: 1h
+        labels:
+          severity: warning
+          runbook: seal-migration
+        annotations:
+          summary: "A seal migration of {{ $labels.vault_cluster }} is half done: {{ $labels.vault_node }} has another seal than the storage."
+          description: "Next: Ask the person who began the migration, and finish it with the runbook seal-migration. The way back is under Rollback on that runbook's page. No step-down now: {{ $labels.vault_node }} would migrate the seal as soon as it takes over."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/seal-migration?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultMemberUnheard
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="unheard-member"}) == 1

@@ -84,6 +84,12 @@ goal:
         - { when: result.peer_known, say: "${inputs.node} is a healthy member again." }
         - { else: "${inputs.node} is no longer a member of raft." }
       no: [{ say: "${inputs.node} is still a member, and not healthy.", offer: recover-cluster }]
+  - check: cluster.problems
+    when: has(steps.next_step) && steps.next_step.is_unfinished
+    expect: "!(inputs.node in result.nodes.outdated_version + result.nodes.outdated_seal)"
+    shows:
+      yes: ${inputs.node} has the cluster's version and seal.
+      no: [{ say: "${inputs.node} still has an outdated version or seal.", offer: recover-cluster }]
 onCancel:
   steps:
     - id: left

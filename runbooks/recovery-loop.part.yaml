@@ -61,6 +61,10 @@ steps:
             summary: >-
               If a node is down: start it with its data. It is lost only if its machine or its data is gone for good.
             byHand: [{ only: hosts, run: '${startCommand("")}' }]
+          - use: recovery-loop.update
+            summary: >-
+              If a newer version has been active, or the seal was migrated: give a node that version or seal before you
+              start or unseal it.
           - use: recovery-loop.unseal
             summary: >-
               If a node is sealed, and not on purpose: the key holders unseal it. If it hangs, restart only that node.
@@ -92,10 +96,12 @@ names:
   ports: next.cluster_ports.join(" ")
   needs_shares: "!next.auto_unseal"
   # When people bring back a lost quorum, one task starts the nodes and unseals them.
-  also_unseals: for_quorum && needs_shares
+  also_unseals: for_quorum && needs_shares && !has_version && next.seal_change == ""
   awaits_shares: also_unseals && result.awaits_shares
   has_version: next.version != ""
   install_first: has_version && !in_pods
+  needs_binary: install_first && verifyCommand("", next.version) != ""
+  image_first: in_pods && updateImageCommand(next.least_version) != ""
   # Only its kubelet ends a pod, so an eviction on such a host never finishes.
   host_is_down: has(steps.pod_host) && steps.pod_host.troubles.exists(trouble, trouble in ["silent", "gone"])
   pod_runs: has(steps.old_pod) && steps.old_pod.found && !steps.old_pod.terminating

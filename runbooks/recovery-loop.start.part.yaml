@@ -24,9 +24,13 @@ steps:
   - id: start_node
     title: ${next.title}
     when: kind == "start" && !for_quorum
-    remedy: &unseals { kind: unseal, node: "${next.nodes}" }
+    remedy: &unseals { kind: unseal, node: "${next.nodes}", despite: [outdated-version, outdated-seal] }
     manual: &how_to_start
       - { when: next.kms_works, say: The KMS works. }
+      - { when: next.seal_change != "", say: "${next.seal_change}" }
+      - { when: next.version_check != "", say: "${next.version_check}" }
+      - when: in_pods && (has_version || image_first)
+        say: The StatefulSet needs the image of ${next.least_version} first, also in the chart's values.
       - when: exits_at_start
         say: Every start fails until the cause in its log is fixed. Do that first. ${next.advice}
       - when: host_is_down
@@ -40,15 +44,17 @@ steps:
         say: Run this on ${next.nodes}.
       - else: Stop `${next.node}`, which runs without its data, and mount the right volume. Then run this on ${next.nodes}.
       - *scale_up
+      - { when: needs_binary, say: "It needs the binary of ${next.version} as `./${program}`." }
       - { when: also_unseals, say: Then the key holders unseal each node. }
       - { when: install_first, warning: "Do not start any version but ${next.version}." }
       - elseWhen: next.target_version != "" && !in_pods
         say: Keep the version that is installed there, even if it is not ${next.target_version}.
       - { when: next.warning != "", warning: "${next.warning}" }
-    textFirst: exits_at_start
+    textFirst: exits_at_start || next.seal_change != ""
     commands: &start_commands
-      - { when: install_first, run: "${installCommand(next.nodes, next.version)}" }
+      - { when: image_first, run: "${updateImageCommand(next.least_version)}" }
       - { only: kubernetes, run: "kubectl get pods -n ${steps.k8s.namespace} -o wide" }
+      - { elseWhen: install_first, run: "${startVersionCommand(next.nodes, next.version)}" }
       - else: ${startCommand(next.nodes)}
       - { when: also_unseals, run: "${unsealCommand(next.nodes)}" }
     labels: { skip: It does not start }
@@ -67,6 +73,7 @@ steps:
     when: kind == "start" && for_quorum
     remedy: *unseals
     manual: *how_to_start
+    textFirst: next.seal_change != ""
     commands: *start_commands
     labels: { skip: None of them starts }
     ifSkipped: >-

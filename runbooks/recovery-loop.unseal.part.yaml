@@ -26,7 +26,7 @@ steps:
     steps:
       - id: budget
         title: May its pod be evicted?
-        when: may_evict && next.node_state == "sealed"
+        when: may_evict && next.node_state == "sealed" && !image_first
         check: kubernetes.disruption-budget
         with: { node: "${next.node}" }
         onFailure: continue
@@ -39,6 +39,7 @@ steps:
         title: ${next.title}
         remedy: { kind: restart, node: "${next.node}", outage: next.leader == "", despite: [hanging-takeover] }
         manual:
+          - { when: next.seal_change != "", say: "${next.seal_change}" }
           - { needs: evict_sealed, say: A new pod starts., warning: Do not restart it again. }
           - elseWhen: in_pods
             say: "Check the pod's age first, and that no upgrade is pending: the new pod gets the StatefulSet's image."
@@ -48,10 +49,11 @@ steps:
           - { only: shamir, say: Then the key holders unseal it. }
           - else: It unseals itself at startup.
           - warning: Do not restart other nodes.
-        textFirst: in_pods
+        textFirst: in_pods || next.seal_change != ""
         commands:
-          - { when: install_first, run: "${installCommand(next.node, next.version)}" }
-          - { only: hosts, run: "${restartCommand(next.node)}" }
+          - { when: image_first, run: "${updateImageCommand(next.least_version)}" }
+          - { when: install_first, run: "${restartVersionCommand(next.node, next.version)}" }
+          - { elseWhen: "!in_pods", run: "${restartCommand(next.node)}" }
           - { elseWhen: "!has(steps.evict_sealed)", run: "${deletePodCommand(next.node)}" }
           - { only: shamir, run: "${unsealCommand(next.node)}" }
         labels: { skip: It does not come back }
@@ -69,6 +71,8 @@ steps:
       - when: next.node_state == "sealed" && needs_shares && next.failed != ""
         say: If the unseal command printed an error, fix that first. The log may not have it.
       - 'Next is "${next.following}".'
+      - when: next.subject == "update"
+        say: To undo an upgrade instead, leave the node for now and start the runbook rollback-upgrade.
       - when: next.subject == "retry" && next.node_state == "sealed" && needs_shares && next.leader != ""
         say: If it rejects the key shares of the others, its data is broken or from another cluster.
       - when: next.subject == "retry" && next.node_state in ["sealed", "hanging", "unsealed"]

@@ -67,6 +67,7 @@ steps:
   - id: problems
     title: Are restarts and a leader change safe?
     check: cluster.problems
+    with: { despite: unfinished-seal-migration outdated-seal }
     expect: result.forbids.restart == "" && result.forbids.step_down == "" && result.is.open_ceremony != "there"
     otherwise:
       finish: stopped

@@ -143,6 +143,12 @@ goal:
     shows:
       yes: ${inputs.node} has caught up.
       no: ${inputs.node} is unsealed, but has not caught up with the active node.
+  - check: cluster.problems
+    when: has(steps.next) && steps.next.is_unfinished
+    expect: "!(inputs.node in result.nodes.outdated_version + result.nodes.outdated_seal)"
+    shows:
+      yes: ${inputs.node} has the cluster's version and seal.
+      no: [{ say: "${inputs.node} still has an outdated version or seal.", offer: recover-cluster }]
 onCancel:
   steps:
     - id: left

@@ -64,7 +64,11 @@ steps:
           until: upgraded
           progress:
             - { when: upgraded, say: "It runs ${inputs.version}." }
-            - { elseWhen: result.settled, say: Not upgraded yet. }
+            - elseWhen: inputs.node in result.remaining_names && inputs.node in result.sealed_names
+              say: >-
+                It came back with ${result.remaining_versions}, so ${inputs.version} is not installed there. Do not unseal
+                it. Fix the installation, and restart it.
+            - { elseWhen: result.settled, say: "Not upgraded yet: it runs ${result.remaining_versions}." }
             - else: ${result.waits_for}
       - id: new_leads
         title: Wait for the new leader

@@ -174,7 +174,7 @@ onCancel:
           offer: [self, rollback-upgrade]
         - elseWhen: has(steps.left) && steps.left.unknown_names.size() == 0
           say: All nodes run the same version.
-        - else: Versions may be mixed. Do not restart the active node until you know the version of every node.
+        - else: Versions may be mixed. Do not restart the active node. The runbook recover-cluster says which version to start.
           warning: true
         - { when: is_owned, warning: Aborting this run does not stop a rollout by the operator. }
         - when: image_is_set

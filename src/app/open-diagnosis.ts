@@ -94,7 +94,9 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
     const settings = config().clusters.find(({ name }) => name === reads.cluster.name);
     const placement = { nodes: evaluation.nodes, entry: evaluation.topology.entry, kubernetes: settings?.kubernetes };
     const site = siteOf(settings, placement);
-    const needsPods = settings?.kubernetes !== undefined && !evaluation.nodes.every(isNodeUnsealed);
+    const hasWork =
+      !evaluation.nodes.every(isNodeUnsealed) || evaluation.problems.some(({ traits }) => traits?.recovery);
+    const needsPods = settings?.kubernetes !== undefined && hasWork;
     return { ...evaluation, alerts, site: needsPods ? withOperator(site, await operatorOf(settings.name)) : site };
   };
   return {

@@ -25,7 +25,9 @@ export function createOperatorReader(
   const read = async (cluster: string): Promise<OperatorFacts> => {
     workloadOf ??= (await import("./workloads.ts")).createWorkloads(settings, env);
     const set = await workloadOf(cluster)?.statefulSet({ signal: timeoutSignal(TIMEOUT_MS), timeoutMs: TIMEOUT_MS });
-    return set === undefined ? {} : { owner: set.owner, unsealer: set.unsealer };
+    return set === undefined
+      ? {}
+      : { owner: set.owner, unsealer: set.unsealer, container: set.container, image: set.image };
   };
   return async (cluster) => {
     const reader =

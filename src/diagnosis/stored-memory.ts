@@ -5,6 +5,7 @@ import { toFailure } from "../lib/failure.ts";
 import type { DiagnosisMemory } from "./diagnosis.ts";
 import { Operations } from "./facts/operations.ts";
 import type { ClusterMemory } from "./evaluation/evaluate.ts";
+import { NodeHistory } from "./observation/node-history.ts";
 import { RaftHistory } from "./observation/raft-history.ts";
 
 /** Stores one text per cluster. */
@@ -98,12 +99,15 @@ function mergeMemories(before: ClusterMemory, now: ClusterMemory | undefined): C
   );
   // The operations build on all earlier polls, so a poll that could not read the store must not replace them.
   const { operations } = now.last.operations?.value.unread === undefined ? now.last : before.last;
-  // For the same reason, the raft history that began earlier is kept.
-  const trackedSince = ({ last }: ClusterMemory): number => last.raftHistory?.value.trackedSince ?? Infinity;
-  const { raftHistory } = trackedSince(before) < trackedSince(now) ? before.last : now.last;
+  // For the same reason, the histories that began earlier are kept.
+  const histories = (["raftHistory", "nodeHistory"] as const).flatMap((name) => {
+    const trackedSince = ({ last }: ClusterMemory): number => last[name]?.value.trackedSince ?? Infinity;
+    const history = (trackedSince(before) < trackedSince(now) ? before : now).last[name];
+    return history === undefined ? [] : [[name, history] as const];
+  });
   return {
     ...now,
-    last: { ...Object.fromEntries(facts), ...(operations && { operations }), ...(raftHistory && { raftHistory }) },
+    last: { ...Object.fromEntries([...facts, ...histories]), ...(operations && { operations }) },
     since: Object.fromEntries(since),
   };
 }
@@ -153,6 +157,7 @@ const DURABLE_FACTS: ReadonlyMap<string, z.ZodType> = new Map(
       activeVersion: z.string().optional(),
     }),
     members: z.array(Member),
+    nodeHistory: NodeHistory,
     operations: Operations,
     product: z.enum(["vault", "openbao"]),
     raftHistory: RaftHistory,

@@ -1,4 +1,5 @@
 import { shellWord } from "./shell-word.ts";
+import { isOlderVersion, tagOf, versionOfTag } from "./version.ts";
 
 /** What a run has read from the StatefulSet. An empty or missing value means that there is none. */
 export type OperatorFacts = {
@@ -67,6 +68,14 @@ export function setImageOnDelete(target: Target, version: string): string {
   const spec = { updateStrategy: { type: "OnDelete", rollingUpdate: null }, template: { spec: { containers } } };
   const object = `statefulset -n ${target.namespace} ${target.statefulSet}`;
   return `${maintenancePrefix(target, object)}kubectl patch ${object} --patch ${shellWord(JSON.stringify({ spec }))}`;
+}
+
+/** Empty unless the StatefulSet's image is known to be older than this version. An operator would undo a patch. */
+export function updateImage(target: Target, version: string): string {
+  if (!isOlderVersion(versionOfTag(tagOf(target.image ?? "")), version)) return "";
+  return target.owner && target.isStopped !== true
+    ? setOwnerVersion(target, version)
+    : setImageOnDelete(target, version);
 }
 
 /** Goes before a command that changes or deletes the object. */

@@ -5,6 +5,7 @@ import {
   setImageOnDelete,
   setOwnerVersion,
   switchOperator,
+  updateImage,
 } from "./kubernetes-operators.ts";
 import { shellWord } from "./shell-word.ts";
 import { commandLines, fillCommand, PACKAGES, type Site } from "./site.ts";
@@ -63,6 +64,8 @@ const BUILDERS = {
   restart: ({ lines }) => lines("restart"),
   install: ({ lines }) => lines("install"),
   verify: ({ lines }) => lines("verify"),
+  startVersion: (target) => startVersion(target),
+  restartVersion: (target) => startVersion(target, chainStop(target)),
   unseal: (target) => callNode(target, "operator unseal"),
   migrate: (target) => callNode(target, "operator unseal -migrate"),
   status: (target) => callNode(target, "status"),
@@ -93,6 +96,7 @@ const BUILDERS = {
   operator: switchOperator,
   ownerVersion: setOwnerVersion,
   image: setImageOnDelete,
+  updateImage,
   scale: (target, replicas) => {
     const object = `statefulset -n ${target.namespace} ${target.statefulSet}`;
     const scale = `kubectl scale ${object} --replicas=${/^\d+$/u.test(replicas) ? replicas : "NUMBER"}`;
@@ -109,7 +113,7 @@ export const NODE_COMMANDS = Object.keys(BUILDERS) as readonly NodeCommand[];
 
 /**
  * What a person runs for these nodes, one command on each line. An unknown value is a placeholder in capitals.
- * `argument` is the version for `install`, `verify`, `rejoin`, `image` and `ownerVersion`, the JSON for `peers`,
+ * `argument` is the version for the commands that install or check one, the JSON for `peers`,
  * the seal's type for `kmsTest`, the fixes for `fix`, `stop` or `resume` for `operator`, and the replicas for `scale`.
  */
 export function nodeCommand(
@@ -136,21 +140,32 @@ function deletePod(target: Target): string {
 }
 
 function rejoin(target: Target, version: string): string | readonly string[] {
-  const { inPod, dataVolume, pod, namespace, directory, configured, lines } = target;
+  const { inPod, dataVolume, pod, namespace, directory, lines } = target;
   if (inPod) return [`kubectl delete pvc ${dataVolume}-${pod} -n ${namespace} --wait=false`, deletePod(target)];
-  // A team's `;`, `||`, `&` or comment would break the chain.
-  const chain = (name: "stop" | "install" | "start"): string =>
-    lines(name)
-      .map((line) => (/[#&;|]/u.test(line) ? `eval ${shellWord(line)}` : line))
-      .join(" && ");
   return [
     ...(version === "" ? [] : lines("verify")),
-    // A team's command may fail if the server is already stopped.
-    configured.stop === undefined ? chain("stop") : `{ ${chain("stop")} || true; }`,
+    chainStop(target),
     moveDataAside(directory),
-    ...(version === "" ? [] : [chain("install")]),
-    chain("start"),
+    ...(version === "" ? [] : [chain(target, "install")]),
+    chain(target, "start"),
   ].join(" && ");
+}
+
+/** SAFETY: the node does not start unless the right binary was installed. */
+function startVersion(target: Target, ...before: readonly string[]): string {
+  return [...target.lines("verify"), ...before, chain(target, "install"), chain(target, "start")].join(" && ");
+}
+
+/** A team's `;`, `||`, `&` or comment would break a chain of commands. */
+function chain({ lines }: Target, name: "stop" | "install" | "start"): string {
+  return lines(name)
+    .map((line) => (/[#&;|]/u.test(line) ? `eval ${shellWord(line)}` : line))
+    .join(" && ");
+}
+
+/** A team's command may fail if the server is already stopped. */
+function chainStop(target: Target): string {
+  return target.configured.stop === undefined ? chain(target, "stop") : `{ ${chain(target, "stop")} || true; }`;
 }
 
 /**

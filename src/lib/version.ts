@@ -33,6 +33,12 @@ export function compareVersions(left: Version, right: Version): number {
   return comparePreReleases(left.preRelease, right.preRelease);
 }
 
+/** False unless both texts are versions. */
+export function isOlderVersion(left: string | undefined, right: string | undefined): boolean {
+  const [one, other] = [parseVersion(left ?? ""), parseVersion(right ?? "")];
+  return one !== undefined && other !== undefined && compareVersions(one, other) < 0;
+}
+
 function comparePreReleases(left: string, right: string): number {
   if (left === right) return 0;
   if (left === "") return 1;
@@ -57,4 +63,15 @@ function compareIdentifiers(left: string, right: string | undefined): number {
   if (!Number.isNaN(one) && !Number.isNaN(other)) return one - other;
   if (Number.isNaN(one) !== Number.isNaN(other)) return Number.isNaN(one) ? 1 : -1;
   return left === right ? 0 : left < right ? -1 : 1;
+}
+
+/** The tag of a container image; empty if it has none. */
+export function tagOf(image: string): string {
+  return /^[^@]*:(?<tag>[^:/@]+)(?:@|$)/u.exec(image)?.groups?.["tag"] ?? "";
+}
+
+/** A tag cannot hold a `+`, and may end with the name of its base image or of a site's own build. */
+export function versionOfTag(tag: string): string {
+  const named = /^v?(?<release>\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\d*)?)(?:-(?<edition>ent[.\w]*))?(?:-|$)/u.exec(tag);
+  return [named?.groups?.["release"], named?.groups?.["edition"]].filter(Boolean).join("+");
 }

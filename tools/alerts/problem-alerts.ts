@@ -1,6 +1,8 @@
 import { isAlertOfProblem } from "../../src/diagnosis/evaluation/firing.ts";
 import { ALERTS_OF_A_SEAL } from "../../src/diagnosis/evaluation/intentional-seal.ts";
 import { fill, REMEDY_LABELS, type Problem, type ForbiddableRemedy } from "../../src/diagnosis/evaluation/problem.ts";
+import { outdatedSeal } from "../../src/diagnosis/problems/outdated-seal.ts";
+import { outdatedVersion } from "../../src/diagnosis/problems/outdated-version.ts";
 import { sealedOnPurpose } from "../../src/diagnosis/problems/sealed-on-purpose.ts";
 import { formatDuration } from "../../src/lib/duration.ts";
 import { generatedNote } from "../docs/markdown.ts";
@@ -112,6 +114,17 @@ function ruleWithTexts(rule: string, problems: readonly Problem[]): string {
   });
 }
 
+/** Goes before any advice that brings nodes back. */
+const OUTDATED = Object.entries({
+  [outdatedVersion.name]: "Install the newer version on",
+  [outdatedSeal.name]: "Configure the new seal on",
+})
+  .map(
+    ([name, change]) =>
+      `{{ range printf "max by (vault_node) (sealwatch_problem{vault_cluster=%q,problem='${name}'})" $labels.vault_cluster | query }}${change} {{ .Labels.vault_node }} before you start or unseal it. {{ end }}`,
+  )
+  .join("");
+
 /**
  * Returns template text that mentions a running upgrade and opens an `if`. The first branch replaces the advice while
  * the alert's nodes are sealed on purpose.
@@ -125,7 +138,7 @@ function onPurpose(part: string): string {
   const reopening = '{{ if eq $seal.Labels.operation "reopen" }}';
   if (part === "helps") {
     const spared = `{{ if not $labels.vault_node }}{{ range printf "max by (vault_node) (${sealed("!=''")})" $labels.vault_cluster | query }}Do not unseal {{ .Labels.vault_node }}: it was sealed on purpose. For the other nodes: {{ end }}{{ end }}`;
-    return `${spared}${open}${reopening}Unseal only when {{ $seal.Labels.run }} asks for it.{{ else }}Do not unseal. ${inTemplate(sealedOnPurpose.helps)}{{ end }}`;
+    return `${OUTDATED}${spared}${open}${reopening}Unseal only when {{ $seal.Labels.run }} asks for it.{{ else }}Do not unseal. ${inTemplate(sealedOnPurpose.helps)}{{ end }}`;
   }
   const upgrade = `{{ with printf "${series("operation='upgrade'")}" $labels.vault_cluster | query }}Upgrade in progress ({{ . | first | label "run" }}). {{ end }}`;
   const time = '{{ $seal.Value | humanizeTimestamp | reReplaceAll ":[0-9.]+ [+]0000" "" }}';

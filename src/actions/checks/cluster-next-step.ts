@@ -18,6 +18,7 @@ import { titleOf } from "../../diagnosis/recovery/wording.ts";
 import { asSeenBy, followSentences, spareNode, replacesStep } from "../../diagnosis/advice/run-in-charge.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
+import { leastVersionOf } from "../../diagnosis/guards/outdated-nodes.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 
@@ -62,6 +63,9 @@ const Output = z.object({
   cluster_ports: Names.describe("The ports on which the other nodes reach `nodes`, or any member if there are none."),
   warning: z.string().describe("The prohibition that matters most; may be empty."),
   version: z.string().describe("The version to install before a start, once no older one may run; otherwise empty."),
+  least_version: z.string().describe("The oldest version that may open the data of `nodes`; empty if unknown."),
+  version_check: z.string().describe("What to check before a start, if the node's version was never seen; else empty."),
+  seal_change: z.string().describe("How to correct the `seal` stanza before a start, after a migration; else empty."),
   target_version: z.string().describe("The version that an open upgrade or rollback installs; otherwise empty."),
   failed: z.string().describe("The title of the last step, if that had no effect."),
   following: z.string().describe("At `ask-continue`, the title of the step that a yes leads to."),
@@ -217,6 +221,8 @@ function aboutStep(evaluation: Evaluation, context: RecoveryContext, step: Recov
     afterwards,
     warning,
     version = "",
+    versionCheck,
+    sealChange,
   } = describeStep(evaluation, context, step);
   const [node = ""] = step.nodes;
   const { state = "", isConfigured } = context.nodes.find(({ name }) => name === node) ?? {};
@@ -235,6 +241,9 @@ function aboutStep(evaluation: Evaluation, context: RecoveryContext, step: Recov
     kind,
     subject,
     version,
+    least_version: leastVersionOf(evaluation, step.nodes) ?? "",
+    version_check: versionCheck,
+    seal_change: sealChange,
     is_final: isFinal(step),
     is_log_quoted: isLogQuoted(evaluation.logs, step.nodes),
     cluster_ports: [...portsOf(evaluation, step)],

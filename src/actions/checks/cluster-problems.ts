@@ -37,6 +37,7 @@ export const clusterProblems = defineCheck({
       .string()
       .optional()
       .describe("With a node's name, `forbids` considers only problems that affect this node or the whole cluster."),
+    despite: z.string().optional().describe("Problems to leave out because the run is their fix, separated by spaces."),
     alert: z.string().optional().describe("The name of an alert, for `alert_is` and `alert_beyond`."),
   }),
   output: z.object({
@@ -92,14 +93,15 @@ export const clusterProblems = defineCheck({
       ? result.says
       : `No problem found${result.unknown_names.length === 0 ? "" : `; ${result.unknown_names.length} could not be checked`}.`,
   policy: DIAGNOSIS_POLICY,
-  read: async ({ cluster, services, signal, run }, { node, alert = "" }) => {
+  read: async ({ cluster, services, signal, run }, { node, despite = "", alert = "" }) => {
     const diagnose = requiredService(services.diagnose, {
       task: "say what is wrong with the cluster",
       lack: "this sealwatch process does not diagnose",
       advice: "run sealwatch status",
     });
     if (node !== undefined) cluster.node(node);
-    const evaluation = asSeenBy(run, await diagnose(cluster, { signal }));
+    const seen = asSeenBy(run, await diagnose(cluster, { signal }));
+    const evaluation = withoutProblems(seen, despite.split(" "));
     return {
       ...toOutput(evaluation, node, alert.trim()),
       next: describeNext(evaluation, alert.trim()),
@@ -108,6 +110,11 @@ export const clusterProblems = defineCheck({
     };
   },
 });
+
+function withoutProblems(evaluation: Evaluation, names: readonly string[]): Evaluation {
+  const others = (found: readonly FoundProblem[]) => found.filter(({ name }) => !names.includes(name));
+  return { ...evaluation, problems: others(evaluation.problems), consequences: others(evaluation.consequences) };
+}
 
 /** Describes the next step without its command. In a run, only a guarded task may show such a command. */
 function describeNext(evaluation: Evaluation, alert: string): string {

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { tagOf, versionOfTag } from "../../lib/version.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import {
@@ -52,7 +53,7 @@ export const kubernetesStatefulSet = defineCheck({
     const { name, replicas, image, strategy } = set;
     const ready = pods.filter(({ isReady }) => isReady).length;
     const withData = ordinalsWithData(set, claims);
-    const tag = /^[^@]*:(?<tag>[^:/@]+)(?:@|$)/u.exec(image)?.groups?.["tag"] ?? "";
+    const tag = tagOf(image);
     return {
       replicas,
       pods: pods.length,
@@ -61,7 +62,7 @@ export const kubernetesStatefulSet = defineCheck({
       names_with_data: withData.map((ordinal) => nodeNameOf(workload, { name: `${name}-${ordinal}` })),
       image,
       tag,
-      version: versionOf(tag),
+      version: versionOfTag(tag),
       outdated_names: pods.filter((pod) => isOutdated(pod, set)).map((pod) => nodeNameOf(workload, pod)),
       rolling: strategy === "RollingUpdate",
       paused: set.pausedFrom !== undefined,
@@ -74,9 +75,3 @@ export const kubernetesStatefulSet = defineCheck({
     };
   },
 });
-
-/** A tag cannot hold a `+`, and may end with the name of its base image or of a site's own build. */
-function versionOf(tag: string): string {
-  const named = /^v?(?<release>\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\d*)?)(?:-(?<edition>ent[.\w]*))?(?:-|$)/u.exec(tag);
-  return [named?.groups?.["release"], named?.groups?.["edition"]].filter(Boolean).join("+");
-}

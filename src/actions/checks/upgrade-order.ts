@@ -51,6 +51,7 @@ export const upgradeOrder = defineCheck({
     ),
     done_names: Names.describe("Nodes that are at the target."),
     newer_names: Names.describe("Nodes newer than the target, on which it must not be installed."),
+    sealed_names: Names.describe("Nodes that are sealed."),
     unknown_names: Names.describe("Nodes that report no readable version."),
     leader: z.string().describe("The configured name of the active node; empty while there is none."),
     leader_version: z.string().describe("The version that it reports; empty while there is no leader."),
@@ -141,6 +142,7 @@ function describeOrder(view: UpgradeView) {
     remaining_versions: [...new Set(remaining.map(versionOf))].sort(),
     done_names: names(({ age }) => age === 0),
     newer_names: names(({ age }) => age !== undefined && age > 0),
+    sealed_names: names(({ reading }) => reading.state === "sealed"),
     unknown_names: names(({ age }) => age === undefined),
   };
 }

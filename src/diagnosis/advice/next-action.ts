@@ -198,7 +198,14 @@ function stepAction(evaluation: Evaluation, step: CurrentStep, prohibitions: rea
     nodes,
     problem: step.problem ?? null,
     title: title.endsWith("?") ? title : `${title}.`,
-    advice: [note, advice, ...(pods ? operatorNotes([command], pods) : []), command === "" && afterwards]
+    advice: [
+      step.sealChange,
+      step.versionCheck,
+      note,
+      advice,
+      ...(pods ? operatorNotes([command], pods) : []),
+      command === "" && afterwards,
+    ]
       .filter(Boolean)
       .join(" "),
     where: command === "" ? "" : `${afterwards} ${where}`.trim(),

@@ -22,6 +22,7 @@ import {
   type ForbiddableRemedy,
   type ClusterState,
 } from "./problem.ts";
+import { updateNodeHistory } from "../observation/node-history.ts";
 import { updateRaftHistory } from "../observation/raft-history.ts";
 import { withSafeAdvice } from "../guards/safe-advice.ts";
 import { topologyOf } from "../observation/topology.ts";
@@ -48,7 +49,8 @@ export function evaluateCluster(
   before: ClusterMemory | undefined,
 ): { readonly evaluation: Evaluation; readonly memory: ClusterMemory } {
   const raftHistory = { value: updateRaftHistory(observed), at: observed.at };
-  const state: ClusterState = { ...observed, last: { ...observed.last, raftHistory } };
+  const nodeHistory = { value: updateNodeHistory(observed, raftHistory.value), at: observed.at };
+  const state: ClusterState = { ...observed, last: { ...observed.last, raftHistory, nodeHistory } };
   const topology = topologyOf(state);
   const layout = state.last.layout?.value;
   const members = state.nodes.filter(({ name }) => !topology.nonMembers.includes(name));
@@ -73,6 +75,7 @@ export function evaluateCluster(
       leaderStatus: state.leaderStatus,
       topology,
       raftHistory: raftHistory.value,
+      nodeHistory: nodeHistory.value,
       members: state.last.members,
       layout: { storage: topology.storage, ...layout, ...sealAndVersion(state.nodes, layout) },
       isOnKubernetes: state.pods !== undefined,
@@ -193,6 +196,7 @@ function toFound(problem: Problem, finding: Finding, { state, since: known, logs
       why: fill(why, names),
     })),
     ...(forbidsAt === undefined ? {} : { forbidsAt }),
+    ...(finding.forbidsOn !== undefined && { forbidsOn: finding.forbidsOn }),
   };
 }
 

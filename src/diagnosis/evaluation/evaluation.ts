@@ -8,6 +8,7 @@ import type { Facts } from "../facts/index.ts";
 import type { FiringAlerts } from "./firing.ts";
 import type { LeaderStatus } from "../observation/leader-status.ts";
 import type { LogEvidence } from "../logs/log-quote.ts";
+import type { NodeHistory } from "../observation/node-history.ts";
 import type { NodeView } from "../observation/observation.ts";
 import type { Problem, ForbiddableRemedy, ClusterState } from "./problem.ts";
 import type { RaftHistory } from "../observation/raft-history.ts";
@@ -29,6 +30,8 @@ export type FoundProblem = Pick<Problem, "name" | "severity" | "traits" | "alert
   /** The remedies that would do harm now, each with the reason. */
   readonly forbids: readonly { readonly remedy: ForbiddableRemedy; readonly why: string }[];
   readonly forbidsAt?: Problem["forbidsAt"];
+  /** The node on which the remedies are forbidden, in place of `node`. */
+  readonly forbidsOn?: string;
   /** The nodes that the fix of another problem stops, although this problem forbids restarting them. */
   readonly exempt?: readonly string[];
   /** A remedy that `helps` usually advises was withheld, and `helps` gives the reason. */
@@ -55,6 +58,7 @@ export type Evaluation = {
   readonly layout?: Facts["layout"] | undefined;
   readonly isOnKubernetes?: boolean;
   readonly raftHistory?: RaftHistory;
+  readonly nodeHistory?: NodeHistory;
   /** The worst first. */
   readonly problems: readonly FoundProblem[];
   /** Problems that are only a consequence of one in `problems`. */

@@ -12,6 +12,8 @@ export const EXPLAINED_BY_RESTARTS: ReadonlySet<string> = new Set([
   "mixed-versions",
   "no-leader",
   "no-standby",
+  "outdated-seal",
+  "outdated-version",
   "quorum-at-risk",
   "refusing-node",
   "sealed-node",

@@ -12,6 +12,7 @@ import type { FactName, Facts } from "../facts/index.ts";
 import type { ExpectedMetric } from "../facts/missing-metrics.ts";
 import type { LeaderStatus } from "../observation/leader-status.ts";
 import type { HealthyTimes } from "../logs/healthy-times.ts";
+import type { NodeHistory } from "../observation/node-history.ts";
 import type { Observation } from "../observation/observation.ts";
 import type { ProblemTraits } from "./problem-traits.ts";
 import type { RaftHistory } from "../observation/raft-history.ts";
@@ -57,6 +58,7 @@ export type ClusterState = Observation & {
   readonly facts: { readonly [F in FactName]: Reading<Facts[F]> };
   readonly last: { readonly [F in FactName]?: Dated<Facts[F]> } & {
     readonly raftHistory?: Dated<RaftHistory>;
+    readonly nodeHistory?: Dated<NodeHistory>;
     /** Absent if no node has a log source. */
     readonly healthyTimes?: Dated<HealthyTimes>;
     /** Absent without an audit log. */
@@ -72,6 +74,8 @@ export function thresholdsOf({ thresholds }: Pick<ClusterState, "thresholds">): 
 export type Finding = Partial<Pick<Problem, "says" | "helps" | "forbids">> & {
   /** Undefined if the finding concerns the whole cluster. */
   readonly node?: string;
+  /** The node on which `forbids` applies, if that is not the finding's own. */
+  readonly forbidsOn?: string;
   /** The path of the secrets engine or auth method that it concerns: `auth/kubernetes/`. */
   readonly mount?: string;
   /** Numbers and names from this poll, shown after the sentence. */

@@ -16,7 +16,8 @@ export function objectionsTo(
     );
 }
 
-function concerns({ node, forbidsAt = "node" }: FoundProblem, wanted: string): boolean {
+function concerns({ node, forbidsAt = "node", forbidsOn }: FoundProblem, wanted: string): boolean {
+  if (forbidsOn !== undefined) return forbidsOn === wanted;
   if (forbidsAt === "every-node") return true;
   return forbidsAt === "others" ? node !== wanted : node === wanted;
 }

@@ -1,7 +1,7 @@
 import { REMEDIES, type ForbiddableRemedy } from "../../lib/remedy.ts";
 import type { FoundProblem } from "../evaluation/evaluation.ts";
 
-type ProblemProhibitions = Pick<FoundProblem, "forbids" | "forbidsAt" | "node" | "exempt">;
+type ProblemProhibitions = Pick<FoundProblem, "forbids" | "forbidsAt" | "forbidsOn" | "node" | "exempt">;
 
 /** Returns a phrase such as "restart vault-0". */
 function describeRemedy(remedy: ForbiddableRemedy, target: string): string {
@@ -12,7 +12,7 @@ function describeRemedy(remedy: ForbiddableRemedy, target: string): string {
 export function bansOf(
   problem: ProblemProhibitions,
 ): readonly { remedy: ForbiddableRemedy; why: string; except: string }[] {
-  const { forbids, exempt = [], node } = problem;
+  const { forbids, exempt = [], forbidsOn: node = problem.node } = problem;
   return forbids.flatMap((ban) => {
     if (ban.remedy !== "restart" || exempt.length === 0) return [{ ...ban, except: "" }];
     return targetOf(problem) === node ? [] : [{ ...ban, except: ` except ${exempt.join(", ")}` }];
@@ -48,7 +48,8 @@ export function listProhibitions(problems: readonly ProblemProhibitions[]): read
   });
 }
 
-function targetOf({ node, forbidsAt }: ProblemProhibitions): string {
+function targetOf({ node, forbidsAt, forbidsOn }: ProblemProhibitions): string {
+  if (forbidsOn !== undefined) return forbidsOn;
   if (forbidsAt === "others") return "another node";
   return node === undefined || forbidsAt === "every-node" ? "any node" : node;
 }

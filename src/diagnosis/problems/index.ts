@@ -63,6 +63,8 @@ import { noTelemetry } from "./no-telemetry.ts";
 import { nodeWithoutStorage } from "./node-without-storage.ts";
 import { nonMember } from "./non-member.ts";
 import { openCeremony } from "./open-ceremony.ts";
+import { outdatedSeal } from "./outdated-seal.ts";
+import { outdatedVersion } from "./outdated-version.ts";
 import { pkiExpiryImminent } from "./pki-expiry-imminent.ts";
 import { quorumAtRisk } from "./quorum-at-risk.ts";
 import { refusingNode } from "./refusing-node.ts";
@@ -93,6 +95,7 @@ import { tokenExpiryImminent } from "./token-expiry-imminent.ts";
 import { tooFewVoters } from "./too-few-voters.ts";
 import { twoLeaders } from "./two-leaders.ts";
 import { unaskedNode } from "./unasked-node.ts";
+import { unfinishedSealMigration } from "./unfinished-seal-migration.ts";
 import { unfixedVersion } from "./unfixed-version.ts";
 import { unheardMember } from "./unheard-member.ts";
 import { unlikeShares } from "./unlike-shares.ts";
@@ -169,6 +172,8 @@ export const PROBLEMS: readonly Problem[] = [
   nodeWithoutStorage,
   nonMember,
   openCeremony,
+  outdatedSeal,
+  outdatedVersion,
   pkiExpiryImminent,
   quorumAtRisk,
   refusingNode,
@@ -199,6 +204,7 @@ export const PROBLEMS: readonly Problem[] = [
   tooFewVoters,
   twoLeaders,
   unaskedNode,
+  unfinishedSealMigration,
   unfixedVersion,
   unheardMember,
   unlikeShares,

@@ -97,6 +97,8 @@ const ON_YES: Partial<Record<StepKind, Update>> = {
   start: succeed,
   unseal: succeed,
   restart: succeed,
+  // The node comes back sealed, which is no relapse.
+  update: ({ history, step }) => ({ ...forget(history, step.nodes), starting: [...history.starting, ...step.nodes] }),
   fix: confirmFix,
   stop: ({ history: { peers } }) => ({ peers: peers && { ...peers, decision: undefined } }),
   "test-kms": () => ({ kms: "works" }),
@@ -104,7 +106,8 @@ const ON_YES: Partial<Record<StepKind, Update>> = {
   "fix-kms": ({ state }) => ({ kms: "restored", attempts: [], gone: [], starting: namesOf(state.nodes) }),
   "ask-lost": giveUpData,
   "ask-rejoin": () => ({ wantsRejoin: true }),
-  "ask-continue": ({ history, step }) => (step.subject === "retry" ? forget(history, step.nodes) : {}),
+  "ask-continue": ({ history, step }) =>
+    step.subject === "retry" || step.subject === "update" ? forget(history, step.nodes) : {},
   "ask-recovery": ({ state, step, history: { peers, attempts } }) => {
     const wasTried =
       attempts.some(({ kind }) => kind === "peers-json") ||

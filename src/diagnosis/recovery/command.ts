@@ -1,9 +1,12 @@
 import { nodeCommand, type NodeCommand } from "../../lib/node-command.ts";
+import { PACKAGES } from "../../lib/site.ts";
 import type { Evaluation } from "../evaluation/evaluation.ts";
+import { leastVersionOf } from "../guards/outdated-nodes.ts";
 import { viewOf } from "../observation/leader-status.ts";
+import { reportsOtherSeal } from "../observation/node-history.ts";
 import { isLogQuoted } from "../logs/log-quote.ts";
 import type { DescribedStep } from "./describe.ts";
-import { fixesCause } from "./step.ts";
+import { fixesCause, type StepKind } from "./step.ts";
 import { orderedKind, WORDING } from "./wording.ts";
 
 /** `where` introduces `command`, which may have several lines. Both are empty if there is none. */
@@ -11,19 +14,45 @@ type StepCommand = { readonly where: string; readonly command: string };
 
 const NONE: StepCommand = { where: "", command: "" };
 
+const REPLACES_POD: ReadonlySet<StepKind> = new Set(["start", "restart", "update"]);
+
+const WITH_INSTALL: Partial<Record<NodeCommand, NodeCommand>> = {
+  start: "startVersion",
+  restart: "restartVersion",
+};
+
 /** The command of a step. If the step fixes a cause, this is the command of the step that follows the fix. */
 export function commandOf(evaluation: Evaluation, step: DescribedStep): StepCommand {
-  const { setup = {}, site } = evaluation;
-  const { nodes, version } = step;
+  const namespace = evaluation.site?.placement?.kubernetes?.namespace;
   const kind = orderedKind(step);
-  const namespace = site?.placement?.kubernetes?.namespace;
-  const inPods = namespace !== undefined;
-  if (inPods && kind === "start") return podStartCommand(namespace, step);
-  const name = WORDING[kind].command?.[inPods ? "pods" : "hosts"];
-  if (name === undefined || isNeedless(evaluation, name, nodes)) return NONE;
-  const names: readonly NodeCommand[] = name === "start" && version !== undefined ? ["install", name] : [name];
-  const command = names.map((each) => nodeCommand(each, nodes, { product: setup.product, site }, version)).join("\n");
-  return { where: introduce(name, inPods ? [] : nodes, site), command };
+  if (namespace === undefined) return namedCommand(evaluation, step, WORDING[kind].command?.hosts, step.nodes);
+  const image = REPLACES_POD.has(kind) ? imageCommand(evaluation, step.nodes) : "";
+  if (image !== "") return { where: "First give the StatefulSet the newer image:", command: image };
+  if (kind === "start") return podStartCommand(namespace, step);
+  return namedCommand(evaluation, step, WORDING[kind].command?.pods, []);
+}
+
+function namedCommand(
+  evaluation: Evaluation,
+  { nodes, version }: DescribedStep,
+  usual: NodeCommand | undefined,
+  hosts: readonly string[],
+): StepCommand {
+  if (usual === undefined || isNeedless(evaluation, usual, nodes)) return NONE;
+  const { setup: { product } = {}, site } = evaluation;
+  const name = (version === undefined ? undefined : WITH_INSTALL[usual]) ?? usual;
+  const needsBinary = name !== usual && site?.commands?.install === undefined;
+  const binary = `The command needs the binary of ${version} as \`./${PACKAGES[product ?? "vault"].binary}\`. `;
+  return {
+    where: (needsBinary ? binary : "") + introduce(name, hosts, site),
+    command: nodeCommand(name, nodes, { product, site }, version),
+  };
+}
+
+/** Empty unless a new pod would get an older version than the data of these nodes requires. */
+function imageCommand(evaluation: Evaluation, nodes: readonly string[]): string {
+  const { setup, site } = evaluation;
+  return nodeCommand("updateImage", [], { product: setup?.product, site }, leastVersionOf(evaluation, nodes));
 }
 
 /** Kubernetes starts a pod by itself, so the command only helps to find out why the pod has not started. */
@@ -33,7 +62,9 @@ function podStartCommand(namespace: string, step: DescribedStep): StepCommand {
 
 /** No command is needed if a certificate or proxy only keeps sealwatch out, or to read a log that is already quoted. */
 function isNeedless({ nodes: views, logs }: Evaluation, name: NodeCommand, nodes: readonly string[]): boolean {
-  const keepsUsOut = nodes.every((node) => viewOf(views, node)?.contact === "refuses-us");
+  const keepsUsOut = nodes
+    .map((node) => viewOf(views, node))
+    .every((view) => view?.contact === "refuses-us" && !reportsOtherSeal(view));
   return keepsUsOut || (name === "log" && isLogQuoted(logs, nodes));
 }
 

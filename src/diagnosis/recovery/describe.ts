@@ -5,25 +5,32 @@ import { advertisedLeaders } from "../observation/leader-status.ts";
 import { isLogQuoted } from "../logs/log-quote.ts";
 import { objectToOldData } from "../guards/old-data.ts";
 import { unhealthyNodes, type RecoveryContext } from "./context.ts";
-import { namesOf, problemOf, raftMemberOf, type RecoveryNode, type RecoveryNodeState } from "./state.ts";
+import {
+  namesOf,
+  problemOf,
+  raftMemberOf,
+  updateProblemOf,
+  type RecoveryNode,
+  type RecoveryNodeState,
+} from "./state.ts";
 import { fixesCause, type RecoveryStep } from "./step.ts";
+import { updateOf, updateTitle, wayBack, type Update } from "./update.ts";
 import { describeFollowing, errorTitle, titleOf } from "./wording.ts";
 
 /** A step with the texts that every surface shows. */
-export type DescribedStep = RecoveryStep & {
-  /** An instruction or a question, without a full stop. */
-  readonly title: string;
-  /** What was observed. */
-  readonly reason: string;
-  /** How to do the step, if no command says that. Otherwise empty. */
-  readonly advice: string;
-  /** For the fix of a cause, a sentence that begins with "Only then". Otherwise empty. */
-  readonly afterwards: string;
-  /** The one prohibition that matters most; may be empty. */
-  readonly warning: string;
-  /** The version to install before a start, because an older version must not run again. */
-  readonly version: string | undefined;
-};
+export type DescribedStep = RecoveryStep &
+  Update & {
+    /** An instruction or a question, without a full stop. */
+    readonly title: string;
+    /** What was observed. */
+    readonly reason: string;
+    /** How to do the step, if no command says that. Otherwise empty. */
+    readonly advice: string;
+    /** For the fix of a cause, a sentence that begins with "Only then". Otherwise empty. */
+    readonly afterwards: string;
+    /** The one prohibition that matters most; may be empty. */
+    readonly warning: string;
+  };
 
 /** Each phrase follows "is" or "are". */
 const STATES: Readonly<Record<RecoveryNodeState, string>> = {
@@ -41,23 +48,24 @@ const STATES: Readonly<Record<RecoveryNodeState, string>> = {
   unknown: "not answering sealwatch",
   hidden: "not answering the leader",
   restarting: "restarting",
+  updating: "restarting",
   rejoining: "rejoining",
 };
 
 export function describeStep(evaluation: Evaluation, context: RecoveryContext, step: RecoveryStep): DescribedStep {
   const problem = findProblem(evaluation, step);
   const own = context.nodes.filter(({ name }) => step.nodes.includes(name));
-  const { version } = context.intent;
+  const update = updateOf(evaluation, step, context.intent.version);
   const detail = problem?.detail === undefined ? "" : ` (${problem.detail})`;
   const described = {
     ...step,
     problem: problem?.name,
-    title: titleOf(step, evaluation.cluster),
+    ...update,
+    title: updateTitle(step, update) ?? titleOf(step, evaluation.cluster),
     reason: problem ? problem.says + detail : describeNodes(context, own.length > 0 ? own : unhealthyNodes(context)),
-    advice: problem?.helps ?? generalAdvice(evaluation, context, step),
+    advice: step.kind === "update" ? wayBack(update) : (problem?.helps ?? generalAdvice(evaluation, context, step)),
     afterwards: describeFollowing(step),
     warning: warningOf(context, step),
-    version: isRequired(evaluation, step, version) ? version : undefined,
   };
   return fixesCause(step) ? describeCause(evaluation, context, step, described) : described;
 }
@@ -85,17 +93,10 @@ function describeCause(
   };
 }
 
-function isRequired({ layout, operations }: Evaluation, { kind }: RecoveryStep, version: string | undefined): boolean {
-  const { upgrade } = operations ?? {};
-  // SAFETY: the old version may misread data that the new version wrote, so a rollback installs the old version only on
-  // an empty node.
-  if (upgrade?.isRollback === true) return kind === "rejoin" && version === layout?.activeVersion;
-  return version === layout?.activeVersion || (upgrade?.isVersionRequired === true && version === upgrade.version);
-}
-
 function findProblem(evaluation: Evaluation, step: RecoveryStep): FoundProblem | undefined {
   const { kind, subject, problem, following = kind } = step;
   const [node] = step.nodes;
+  if (kind === "update" || subject === "update") return updateProblemOf(evaluation, node ?? "");
   const isOfNode = kind === "fix" && subject !== "join" && (following === "fix" || following === "wait");
   if (isOfNode && problem === undefined && node !== undefined) return problemOf(evaluation, node);
   return evaluation.problems.find(({ name }) => name === (kind === "stay-sealed" ? SEALED_ON_PURPOSE : problem));
@@ -103,8 +104,9 @@ function findProblem(evaluation: Evaluation, step: RecoveryStep): FoundProblem |
 
 /** Returns sentences such as "vault-1, vault-2 are not listening. vault-0 is sealed." */
 export function describeNodes({ leader }: RecoveryContext, nodes: readonly RecoveryNode[]): string {
-  const phraseOf = ({ state, role, isHealthy }: RecoveryNode): string => {
+  const phraseOf = ({ state, role, isHealthy, isOutdated = false }: RecoveryNode): string => {
     if (role === "non-member" && state !== "removed") return `${STATES[state]}, and outside raft`;
+    if (isOutdated) return `${STATES[state]}, with an outdated version or seal`;
     if (state !== "unsealed" || isHealthy || leader === undefined) return STATES[state];
     return role === "voter" ? "unsealed, but not healthy yet" : "unsealed, but without a vote yet";
   };

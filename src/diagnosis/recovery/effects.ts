@@ -25,6 +25,7 @@ const EFFECTS: Partial<Record<StepKind, NodeTest>> = {
     ["unsealed", "uninitialized", "removed"].includes(node.state) &&
     node.lacksLeaderAddress !== true &&
     isNewProcess(node, startedAt),
+  update: ({ isOutdated = false }) => !isOutdated,
   fix: (node, { leader }, { subject }) =>
     leader === undefined ? node.state === "unsealed" && subject !== "error" : node.isHealthy,
   stop: isMissing,

@@ -21,6 +21,7 @@ export function memberStep(context: RecoveryContext, node: RecoveryNode): Member
     return { kind: "rejoin" };
   if (node.mayBeStale) return waitThenFix(context, node);
   if (isHalfJoined(context, node)) return joinAgain(context, node);
+  if (node.isOutdated === true && runsWithData(node)) return update(context, node);
   if (isStarting(context, node)) return { kind: "wait", subject: "startup" };
   switch (node.state) {
     case "unsealed":
@@ -45,6 +46,8 @@ export function memberStep(context: RecoveryContext, node: RecoveryNode): Member
       return hasFailed(context.history, "inspect", node.name) ? giveUp(context, node) : { kind: "inspect" };
     case "restarting":
       return { kind: "restart" };
+    case "updating":
+      return { kind: "update" };
     case "rejoining":
       return undefined;
     case "foreign":
@@ -114,6 +117,21 @@ function unseal(context: RecoveryContext, node: RecoveryNode): MemberStep | unde
     intent.suspects === "quorum" && history.gone.length === 0 && nodes.filter(runsWithData).length === 1;
   if (isQuorumLost && (isCertain || asksFirst)) return undefined;
   return seal === "auto" || hasFailed(history, "unseal", node.name) ? restart(context, node) : { kind: "unseal" };
+}
+
+/**
+ * SAFETY: an outdated node is never unsealed. If it is unsealed already, it is restarted only while the cluster can
+ * spare it, and after the standbys if it is active. A cluster that can never spare a node has no other fix.
+ */
+function update(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
+  const { history, leader, members, needed, isQuorumLost } = context;
+  // A survivor may have the only copy of the data, so its copy comes first.
+  if (isQuorumLost) return undefined;
+  const others = members.filter((other) => other !== node);
+  if (node.name === leader && others.some(({ isHealthy }) => !isHealthy)) return undefined;
+  const isTooSmall = members.length <= needed && others.every(({ state }) => state === "unsealed");
+  if (!node.mayStop && !isTooSmall) return undefined;
+  return hasFailed(history, "update", node.name) ? { kind: "ask-continue", subject: "update" } : { kind: "update" };
 }
 
 function restart(context: RecoveryContext, node: RecoveryNode): MemberStep {

@@ -51,7 +51,7 @@ function needsKmsTest(context: RecoveryContext, { kind, nodes, subject }: Recove
   const { seal, history } = context;
   if (seal !== "auto" || history.kms !== undefined || subject === "error") return false;
   if (kind !== "copy-data" && nodes.length > 0 && nodes.every((node) => failsElsewhere(context, node))) return false;
-  if (kind === "restart" || kind === "copy-data") return true;
+  if (kind === "restart" || kind === "update" || kind === "copy-data") return true;
   if (kind === "restore") return history.gone.length > 0;
   const starts: readonly StepKind[] = ["start", "restart", "rejoin", "peers-json", "ask-lost"];
   return (
@@ -140,6 +140,7 @@ const MEMBER_ORDER: readonly StepKind[] = [
   "start",
   "inspect",
   "restart",
+  "update",
   "fix",
   "ask-lost",
   "wait",
@@ -153,6 +154,9 @@ const MEMBER_ORDER: readonly StepKind[] = [
  * all, because it would stop that node too.
  */
 function rankOf(context: RecoveryContext, step: RecoveryStep): number {
+  // SAFETY: an outdated node that is unsealed could win the election that the other steps lead to.
+  const mayWin = context.leader === undefined && unsealedVoters(context).some((name) => step.nodes.includes(name));
+  if (step.kind === "update" && mayWin) return -0.5;
   if (!fixesCause(step)) return MEMBER_ORDER.indexOf(step.kind);
   const sharing = withSameCause(context, [...step.nodes, ...without(namesOf(context.members), step.nodes)]);
   return step.errorSince !== undefined && sharing.length > 1 ? -1 : MEMBER_ORDER.indexOf("start") + 0.5;

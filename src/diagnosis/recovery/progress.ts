@@ -37,11 +37,12 @@ function isPassingDoubt({ kind, nodes }: PendingStep, next: RecoveryStep): boole
 }
 
 /**
- * Hides the states that a node passes through while it restarts or rejoins, so that they do not lead to another step.
+ * Hides the states that a node passes through while it restarts, updates or rejoins, so that they do not lead to another step.
  */
 function withoutOwnWork(state: RecoveryState, { kind, nodes: names }: PendingStep): RecoveryState {
   const mask = (node: RecoveryNode): RecoveryNode => {
     if (kind === "rejoin") return { ...node, state: "rejoining", role: "non-member", isHealthy: false };
+    if (kind === "update") return { ...node, state: "updating", isHealthy: false };
     return kind === "restart" ? { ...node, state: "restarting", isHealthy: false } : node;
   };
   return { ...state, nodes: state.nodes.map((node) => (names.includes(node.name) ? mask(node) : node)) };

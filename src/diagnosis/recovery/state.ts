@@ -11,6 +11,9 @@ import { objectToOldData } from "../guards/old-data.ts";
 import type { ProblemTraits } from "../evaluation/problem-traits.ts";
 import { failingTakeovers } from "../problems/failing-takeovers.ts";
 import { hangingTakeover } from "../problems/hanging-takeover.ts";
+import { outdatedSeal } from "../problems/outdated-seal.ts";
+import { outdatedVersion } from "../problems/outdated-version.ts";
+import { reportsOtherSeal } from "../observation/node-history.ts";
 import type { Topology, TopologyMember } from "../observation/topology.ts";
 
 /**
@@ -20,10 +23,18 @@ import type { Topology, TopologyMember } from "../observation/topology.ts";
  * - `starting`: it runs, but has not opened its port.
  * - `unknown`: it may well be running, but sealwatch gets no status from it.
  * - `hidden`: it is behind a load balancer, and is not healthy.
- * - `restarting`, `rejoining`: these replace any state while people do that step.
+ * - `restarting`, `updating`, `rejoining`: these replace any state while people do that step.
  */
 export type RecoveryNodeState =
-  TopologyMember["state"] | "migrating" | "hanging" | "starting" | "unknown" | "hidden" | "restarting" | "rejoining";
+  | TopologyMember["state"]
+  | "migrating"
+  | "hanging"
+  | "starting"
+  | "unknown"
+  | "hidden"
+  | "restarting"
+  | "updating"
+  | "rejoining";
 
 /** The parts of a standing error that may influence the choice of a step. Log text never chooses a command (P18). */
 export type ReportedError = Pick<StandingError, "since" | "isOfKms"> & {
@@ -45,6 +56,8 @@ export type RecoveryNode = {
   readonly hasLasted?: boolean;
   /** The node is a standby that has not read the active node's address from the shared storage. */
   readonly lacksLeaderAddress?: boolean;
+  /** The node has an older version than the data requires, or the seal from before a migration. */
+  readonly isOutdated?: boolean;
   readonly error?: ReportedError | undefined;
   /** When the node's process started; 0 if its log does not say. */
   readonly startedAt?: number;
@@ -131,7 +144,8 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
     name,
     state,
     role,
-    isHealthy: state === "unsealed" && role !== "non-member" && isHealthy(evaluation, member),
+    isOutdated: updateProblemOf(evaluation, name) !== undefined,
+    isHealthy: state === "unsealed" && role !== "non-member" && isHealthy(evaluation, name, member),
     isStuck: problem !== undefined && (problem.isSettled || (state === "unsealed" && member?.health === "lost")),
     hasLasted: problem !== undefined && evaluation.at - problem.since >= ELECTION_MS,
     lacksLeaderAddress: lacksLeaderAddress(evaluation, name),
@@ -142,6 +156,12 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
     mayStop: objectToInstruction(evaluation, stop) === undefined,
     mayBeStale: role !== "non-member" && objectToOldData(evaluation, name) !== undefined,
   };
+}
+
+/** The problem that keeps the node from running as it is. */
+export function updateProblemOf({ problems, consequences }: Evaluation, name: string): FoundProblem | undefined {
+  const names = [outdatedVersion.name, outdatedSeal.name];
+  return [...problems, ...consequences].find((found) => found.node === name && names.includes(found.name));
 }
 
 function lacksLeaderAddress({ topology, nodes, leaderStatus }: Evaluation, name: string): boolean {
@@ -170,7 +190,8 @@ function roleOf({ topology, nodes }: Evaluation, name: string, member?: Topology
   return member?.voter === false || (isUnlisted && !topology.isAssumed) ? "non-voter" : "voter";
 }
 
-function isHealthy(evaluation: Evaluation, member: TopologyMember | undefined): boolean {
+function isHealthy(evaluation: Evaluation, name: string, member: TopologyMember | undefined): boolean {
+  if (updateProblemOf(evaluation, name) !== undefined) return false;
   if (member === undefined) return true;
   const hasRole = member.voter || raftMemberOf(evaluation, member.name)?.staysNonVoter === true;
   return member.health === "healthy" && hasRole && problemOf(evaluation, member.name)?.traits?.recovery !== "node";
@@ -189,6 +210,7 @@ function stateOf(evaluation: Evaluation, name: string, member?: TopologyMember):
 
 function stateWithoutResponse(evaluation: Evaluation, view: NodeView): RecoveryNodeState {
   if (view.contact === "closed") return evaluation.logs?.starting.includes(view.name) === true ? "starting" : "stopped";
+  if (reportsOtherSeal(view)) return "unsealed";
   if (hangs(evaluation, view.name)) return "hanging";
   const mayRun = view.contact !== "unreached" || isLocalFailure(view) || isHeard(evaluation, view.name);
   return mayRun ? "unknown" : "unreachable";

@@ -13,6 +13,7 @@ export const STEP_KINDS = [
   "migrate",
   "stop",
   "restart",
+  "update",
   "remove",
   "rejoin",
   "copy-data",
@@ -35,7 +36,7 @@ export type StepKind = (typeof STEP_KINDS)[number];
  * - `start` and `ask-lost`: `quorum`, if the alternative is to go on without these nodes and their writes.
  * - `ask-lost`: `empty`, if the node runs without data, and people first try to make it join.
  * - `start`: `exit`, if the node's log shows that a start fails until its cause is fixed.
- * - `ask-continue`: `retry`, if no stronger step is left.
+ * - `ask-continue`: `retry`, if no stronger step is left, or `update`, if an outdated node was not updated.
  */
 export const SUBJECTS = [
   "election",
@@ -47,6 +48,7 @@ export const SUBJECTS = [
   "quorum",
   "exit",
   "retry",
+  "update",
   "error",
   "relapse",
   "empty",

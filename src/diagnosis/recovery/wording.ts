@@ -40,6 +40,7 @@ export const WORDING: Readonly<Record<StepKind, Wording>> = {
   },
   stop: { title: (nodes) => `Stop ${nodes}`, command: { hosts: "stop" } },
   restart: { title: (nodes) => `Restart ${nodes}`, command: { hosts: "restart" }, overrides: "restart" },
+  update: { title: (nodes) => `Update ${nodes}`, command: { hosts: "restart" } },
   remove: { title: (nodes) => `Remove ${nodes} from raft`, overrides: "remove" },
   rejoin: { title: (nodes) => `Rejoin ${nodes} with empty data` },
   "copy-data": { title: (nodes) => `Copy the data of ${nodes}`, overrides: "peers.json" },

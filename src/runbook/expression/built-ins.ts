@@ -87,6 +87,18 @@ export const BUILT_IN_FUNCTIONS = {
     summary: "Sets the version in the StatefulSet's owner, or opens an unknown one in an editor.",
   },
   imageCommand: { usage: "imageCommand(version)", summary: "Sets the StatefulSet's image, and `OnDelete`." },
+  startVersionCommand: {
+    usage: "startVersionCommand(nodes, version)",
+    summary: "Installs the version on a stopped node, and starts the node only if that succeeded.",
+  },
+  restartVersionCommand: {
+    usage: "restartVersionCommand(nodes, version)",
+    summary: "Like `startVersionCommand`, but stops the node first.",
+  },
+  updateImageCommand: {
+    usage: "updateImageCommand(version)",
+    summary: "Sets the image in the StatefulSet or its owner. Empty unless the image is older than `version`.",
+  },
 } as const;
 
 /** Expressions have no clock. The compiler passes this variable as the first argument of the functions that need one. */

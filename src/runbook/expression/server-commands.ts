@@ -8,7 +8,15 @@ export const COMMAND_FUNCTIONS: ReadonlyMap<string, NodeCommand> = new Map(
   NODE_COMMANDS.map((name) => [`${name}Command`, name]),
 );
 
-const WITH_ARGUMENT: ReadonlySet<NodeCommand> = new Set(["install", "verify", "rejoin", "peers", "kmsTest"]);
+const WITH_ARGUMENT: ReadonlySet<NodeCommand> = new Set([
+  "install",
+  "verify",
+  "rejoin",
+  "startVersion",
+  "restartVersion",
+  "peers",
+  "kmsTest",
+]);
 
 /** The commands that take no node, with the type of their only argument. */
 const WITHOUT_NODE: Partial<Record<NodeCommand, readonly string[]>> = {
@@ -16,6 +24,7 @@ const WITHOUT_NODE: Partial<Record<NodeCommand, readonly string[]>> = {
   operator: ["string"],
   ownerVersion: ["string"],
   image: ["string"],
+  updateImage: ["string"],
   fix: ["string"],
 };
 

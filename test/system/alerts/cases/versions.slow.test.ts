@@ -18,8 +18,20 @@ const TEST_CASE: AlertTestCase = {
   },
 };
 
+const LEFT_BEHIND: AlertTestCase = {
+  alert: "VaultNodeOutdated",
+  how: "Both standbys are upgraded, and the leader is restarted with its old version",
+  provoke: async ({ cluster }) => {
+    const leader = await cluster.activeNode();
+    await rollOut(cluster, (node) => node !== leader && node.useBinary(requireBinary("openbao")));
+    return async () => {
+      leader.useBinary(requireBinary("openbao"));
+      await restart(leader, "SIGTERM");
+    };
+  },
+};
+
 describeWith(["openbao", "openbao-previous", "prometheus", "alertmanager"], "alerts of versions, on OpenBao", () => {
-  runTestCases("openbao", [TEST_CASE], async () => ({
-    cluster: { binary: requireBinary("openbao-previous") },
-  }));
+  for (const testCase of [TEST_CASE, LEFT_BEHIND])
+    runTestCases("openbao", [testCase], async () => ({ cluster: { binary: requireBinary("openbao-previous") } }));
 });

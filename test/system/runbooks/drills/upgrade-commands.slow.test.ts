@@ -1,25 +1,17 @@
-import { mkdir, rm, symlink } from "node:fs/promises";
-import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
-import { runLine, type Account } from "../../acceptance/quick-start-shell.ts";
+import { runLine } from "../../acceptance/quick-start-shell.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { answeredBy, runDrill, doneBy, type StepContext } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { reconfigureFromInit } from "./from-init.ts";
+import { effectsOf, pasteOn } from "./host-commands.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { joined, versionsOf } from "./rollback-steps.ts";
 import { OFFERED, startedNew, currentNode, unsealed, VERSIONS } from "./upgrade-steps.ts";
 
 jest.setTimeout(500_000);
-
-/**
- * The nodes are not systemd services and share one host. So these stubs only print their action, and the drill performs
- * it.
- */
-const HOST = `systemctl() { echo "did $1"; }; flock() { echo "did move"; }; setcap() { :; }
-install() { test -x "$3" && echo "did install"; }`;
 
 describeOnBoth(
   ["vault", "vault-previous", "openbao", "openbao-previous", "openssl"],
@@ -36,14 +28,10 @@ describeOnBoth(
       const { cluster } = fixture;
       const account = await reconfigureFromInit(fixture);
       const paste = async (moment: StepContext, node: OpenBaoNode, right: string, wrong?: string): Promise<void> => {
+        const host = { fixture, account, commands: commandsOf(moment) };
         for (const binary of wrong === undefined ? [] : [undefined, wrong])
-          expect((await effectsOf(moment, account, binary)).filter((effect) => effect !== "start")).toEqual([]);
-        for (const effect of await effectsOf(moment, account, right)) {
-          if (effect === "stop") await node.kill("SIGTERM");
-          if (effect === "move") await node.removeData();
-          if (effect === "install") node.useBinary(right);
-          if (effect === "start") await node.start();
-        }
+          expect((await effectsOf(host, binary)).filter((effect) => effect !== "start")).toEqual([]);
+        await pasteOn(node, host, right);
       };
 
       const leader = await cluster.activeNode();
@@ -85,18 +73,3 @@ describeOnBoth(
     });
   },
 );
-
-/** Pastes all of a task's commands into a shell whose directory has this binary, or none. */
-async function effectsOf(
-  moment: StepContext,
-  account: Account,
-  binary: string | undefined,
-): Promise<readonly string[]> {
-  const { directory, cluster } = moment.fixture;
-  const cwd = join(directory, "host");
-  await rm(cwd, { recursive: true, force: true });
-  await mkdir(join(cwd, "RAFT_PATH"), { recursive: true });
-  if (binary !== undefined) await symlink(binary, join(cwd, cluster.product === "vault" ? "vault" : "bao"));
-  const printed = await runLine(["set +e", HOST, ...commandsOf(moment), "true"].join("\n"), { ...account, cwd });
-  return printed.match(/(?<=^did )\w+/gmu) ?? [];
-}
