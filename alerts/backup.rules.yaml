@@ -3,13 +3,13 @@ groups:
   - name: sealwatch-backup
     rules:
       - alert: VaultBackupStale
-        # Every configured destination, unless its newest object is younger than two intervals. So it fires when there never was an
-        # object (the time is 0) and when the destination cannot be listed (the time is missing). The intervals are always there.
+        # Every configured destination, unless its job's newest backup is younger than two intervals. So it fires when the job never
+        # made one (the time is 0) and when the destination cannot be listed (the time is missing). The intervals are always there.
         # An object from the future would be the newest until then, whatever came after it: a wrong clock must not suppress the alert.
         expr: |
           max by (vault_cluster, destination) (sealwatch_backup_interval_seconds)
             unless on (vault_cluster, destination) (
-              abs(time() - max by (vault_cluster, destination) (sealwatch_backup_last_object_timestamp_seconds))
+              abs(time() - max by (vault_cluster, destination) (sealwatch_backup_last_scheduled_timestamp_seconds))
                 <= 2 * max by (vault_cluster, destination) (sealwatch_backup_interval_seconds)
             )
         for: 15m
@@ -18,12 +18,12 @@ groups:
           runbook: stale-backup
         annotations:
           summary: >-
-            {{/* says */}}{{ with printf "sealwatch_problem{vault_cluster=%q,problem=~'stale-backup'}" $labels.vault_cluster | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "stale-backup" }}{{ $labels.vault_cluster }} has no recent backup: what was written since the last one is lost when its storage is.{{ end }}{{ else -}}
-            {{ $labels.vault_cluster }} has no recent backup{{ end }} ({{ $labels.destination }})
+            {{/* says */}}{{ with printf "sealwatch_problem{vault_cluster=%q,problem=~'stale-backup'}" $labels.vault_cluster | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "stale-backup" }}{{ $labels.vault_cluster }} has no recent backup from its backup job.{{ end }}{{ else -}}
+            {{ $labels.vault_cluster }} has no recent backup from its backup job{{ end }} ({{ $labels.destination }})
           description: >-
             Whatever was written since the last backup is lost if {{ $labels.vault_cluster }} loses its storage.
             {{- $reports := printf "sealwatch_backup_reported_trouble{vault_cluster=%q,destination=%q}" $labels.vault_cluster $labels.destination }}
-            {{ if query $reports }}Last success reported by{{ else }}Newest object at{{ end }} {{ $labels.destination }}: {{ with printf "max(time() - sealwatch_backup_last_object_timestamp_seconds{vault_cluster=%q,destination=%q} < time())" $labels.vault_cluster $labels.destination | query }}{{ . | first | value | humanizeDuration }} old{{ if lt (. | first | value) 0.0 }} (it is from the future: a clock is wrong){{ end }}{{ else }}none, or {{ if query $reports }}not known{{ else }}the destination cannot be listed{{ end }}{{ end }}.{{ with printf "%s == 1" $reports | query }} {{ if eq (first .).Labels.reason "suspended" }}Its job is suspended.{{ else }}Its last attempt failed.{{ end }}{{ end }}{{ with printf "sum(max by (reason) (sealwatch_backup_ignored_objects{vault_cluster=%q,destination=%q})) > 0" $labels.vault_cluster $labels.destination | query }} Entries there that do not count as backups: {{ . | first | value | printf "%.0f" }} (`sealwatch doctor` says why).{{ end }} Expected: one every {{ $value | humanizeDuration }}.
+            {{ if query $reports }}Last success reported by{{ else }}The job's newest backup at{{ end }} {{ $labels.destination }}: {{ with printf "max(time() - sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster=%q,destination=%q} < time())" $labels.vault_cluster $labels.destination | query }}{{ . | first | value | humanizeDuration }} old{{ if lt (. | first | value) 0.0 }} (it is from the future: a clock is wrong){{ end }}{{ else }}none, or {{ if query $reports }}not known{{ else }}the destination cannot be listed{{ end }}{{ end }}.{{ with printf "%s == 1" $reports | query }} {{ if eq (first .).Labels.reason "suspended" }}Its job is suspended.{{ else }}Its last attempt failed.{{ end }}{{ end }}{{ with printf "sum(max by (reason) (sealwatch_backup_ignored_objects{vault_cluster=%q,destination=%q})) > 0" $labels.vault_cluster $labels.destination | query }} Entries there that do not count as backups: {{ . | first | value | printf "%.0f" }} (`sealwatch doctor` says why).{{ end }} Expected: one every {{ $value | humanizeDuration }}.
             Next: {{/* helps */}}{{ with printf "sealwatch_problem{vault_cluster=%q,problem=~'stale-backup'}" $labels.vault_cluster | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "stale-backup" }}Check the backup job and its last output, then whether sealwatch can list the backup destination.{{ end }}{{ else -}}
             look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/stale-backup?cluster={{ $labels.vault_cluster | urlquery }}&destination={{ $labels.destination | urlquery }}"
@@ -62,7 +62,7 @@ groups:
             {{- with printf "max(sealwatch_backup_partial_objects%s) > 0" $here | query }}
             Files there that are unfinished or no snapshot: {{ . | first | value | printf "%.0f" }}.{{ end }}
             {{- with printf "sum(max by (reason) (sealwatch_backup_ignored_objects%s)) > 0" $here | query }}
-            Entries there with another file extension, folders and links: {{ . | first | value | printf "%.0f" }}.{{ end }}
+            Entries there with another file extension or cluster id, folders and links: {{ . | first | value | printf "%.0f" }}.{{ end }}
             Next: save a snapshot by hand today, then repair the job. `sealwatch doctor` says why files do not count.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/stale-backup?cluster={{ $labels.vault_cluster | urlquery }}&destination={{ $labels.destination | urlquery }}"
 
@@ -130,12 +130,12 @@ groups:
         # is one of two that stopped together. A time of 0 and one in the future are VaultBackupStale's.
         expr: |
           (
-            max by (vault_cluster) (sealwatch_backup_last_object_timestamp_seconds <= time())
+            max by (vault_cluster) (sealwatch_backup_last_scheduled_timestamp_seconds <= time())
               - on (vault_cluster) group_right ()
-            max by (vault_cluster, destination) (sealwatch_backup_last_object_timestamp_seconds != 0)
+            max by (vault_cluster, destination) (sealwatch_backup_last_scheduled_timestamp_seconds != 0)
           ) > max by (vault_cluster, destination) (sealwatch_backup_interval_seconds) / 2
           and
-          (time() - max by (vault_cluster, destination) (sealwatch_backup_last_object_timestamp_seconds))
+          (time() - max by (vault_cluster, destination) (sealwatch_backup_last_scheduled_timestamp_seconds))
             / max by (vault_cluster, destination) (sealwatch_backup_interval_seconds)
             > 1.25 # threshold backupCopyIntervals: Age of a copy, in its intervals, from which it is behind.
         for: 15m
@@ -161,7 +161,7 @@ groups:
             sealwatch_snapshot_last_attempt_timestamp_seconds and sealwatch_snapshot_last_attempt_success == 0
           ) == max by (vault_cluster, destination) (sealwatch_snapshot_last_attempt_timestamp_seconds)
             unless on (vault_cluster, destination) (
-              max by (vault_cluster, destination) (sealwatch_backup_last_object_timestamp_seconds <= time())
+              max by (vault_cluster, destination) (sealwatch_backup_last_scheduled_timestamp_seconds <= time())
                 > max by (vault_cluster, destination) (sealwatch_snapshot_last_attempt_timestamp_seconds)
             )
         for: 15m

@@ -9,7 +9,7 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs a"}', values: "3600x100" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs a"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs a"}',
           values: "600x100",
         }
       - { series: 'sealwatch_backup_listing_success{vault_cluster="prod",destination="nfs a"}', values: "1x100" }
@@ -20,12 +20,29 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: "nfs a" }
             exp_annotations:
-              summary: "prod has no recent backup (nfs a)"
+              summary: "prod has no recent backup from its backup job (nfs a)"
               description: >-
                 Whatever was written since the last backup is lost if prod loses its storage.
-                Newest object at nfs a: 2h 20m 0s old. Expected: one every 1h 0m 0s.
+                The job's newest backup at nfs a: 2h 20m 0s old. Expected: one every 1h 0m 0s.
                 Next: look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).
               runbook_url: "https://sealwatch.example.org/runbooks/stale-backup?cluster=prod&destination=nfs+a"
+
+  - name: "fires: the job is overdue, although a one-off snapshot is recent"
+    interval: 5m
+    input_series:
+      - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x100" }
+      - {
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
+          values: "600x100",
+        }
+      - {
+          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
+          values: "600x30 9000x70",
+        }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VaultBackupStale",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{ labels: "{}", value: 1 }]
 
   - name: "fires: no entry counts as a backup, and the text says how many there are"
     interval: 5m
@@ -45,10 +62,10 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: "prod has no recent backup (nfs)"
+              summary: "prod has no recent backup from its backup job (nfs)"
               description: >-
                 Whatever was written since the last backup is lost if prod loses its storage.
-                Newest object at nfs: none, or the destination cannot be listed.
+                The job's newest backup at nfs: none, or the destination cannot be listed.
                 Entries there that do not count as backups: 3 (`sealwatch doctor` says why). Expected: one every 1h 0m 0s.
                 Next: look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).
               runbook_url: "/runbooks/stale-backup?cluster=prod&destination=nfs"
@@ -58,7 +75,7 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x100" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
           values: "0x100",
         }
     alert_rule_test:
@@ -67,10 +84,10 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: "prod has no recent backup (nfs)"
+              summary: "prod has no recent backup from its backup job (nfs)"
               description: >-
                 Whatever was written since the last backup is lost if prod loses its storage.
-                Newest object at nfs: none, or the destination cannot be listed. Expected: one every 1h 0m 0s.
+                The job's newest backup at nfs: none, or the destination cannot be listed. Expected: one every 1h 0m 0s.
                 Next: look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).
               runbook_url: "/runbooks/stale-backup?cluster=prod&destination=nfs"
 
@@ -79,12 +96,12 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="fresh"}', values: "3600x100" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="fresh"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="fresh"}',
           values: "0+300x100",
         }
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="missed"}', values: "3600x100" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="missed"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="missed"}',
           values: "60x23 7140x22",
         }
     promql_expr_test:
@@ -95,7 +112,7 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x100" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
           values: "0x60 18000x40",
         }
     promql_expr_test:
@@ -110,7 +127,7 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x100" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
           values: "31536000x100",
         }
     alert_rule_test:
@@ -119,10 +136,10 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: "prod has no recent backup (nfs)"
+              summary: "prod has no recent backup from its backup job (nfs)"
               description: >-
                 Whatever was written since the last backup is lost if prod loses its storage.
-                Newest object at nfs: -364d 22h 0m 0s old (it is from the future: a clock is wrong). Expected: one every 1h 0m 0s.
+                The job's newest backup at nfs: -364d 22h 0m 0s old (it is from the future: a clock is wrong). Expected: one every 1h 0m 0s.
                 Next: look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).
               runbook_url: "https://sealwatch.example.org/runbooks/stale-backup?cluster=prod&destination=nfs"
 
@@ -131,7 +148,7 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x24" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
           values: "900+300x24",
         }
     promql_expr_test:
@@ -142,7 +159,7 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "86400x100" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
           values: "60x10 stale _ 60x50",
         }
     promql_expr_test:
@@ -154,7 +171,7 @@ tests:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "86400x100" }
       - { series: 'sealwatch_backup_listing_success{vault_cluster="prod",destination="nfs"}', values: "1x10 0x90" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
           values: "60x10 stale",
         }
     promql_expr_test:
@@ -167,7 +184,7 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x10 stale" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
           values: "0x10 stale",
         }
     promql_expr_test:
@@ -179,7 +196,7 @@ tests:
       - { series: 'vault_autosnapshots_last_success_time{instance="vault-0:8200"}', values: "0+300x100" }
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x100" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
           values: "60x100",
         }
     promql_expr_test:
@@ -192,17 +209,17 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x100" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}',
           values: "60x100",
         }
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="tape"}', values: "3600x100" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="tape"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="tape"}',
           values: "0+300x100",
         }
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="stage",destination="nfs"}', values: "3600x100" }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="stage",destination="nfs"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="stage",destination="nfs"}',
           values: "0+300x100",
         }
     promql_expr_test:
@@ -222,11 +239,11 @@ tests:
           values: "3600x100",
         }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="lab",destination="nfs",instance="a"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="lab",destination="nfs",instance="a"}',
           values: "60x100",
         }
       - {
-          series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="lab",destination="nfs",instance="b"}',
+          series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="lab",destination="nfs",instance="b"}',
           values: "60x100",
         }
     promql_expr_test:
@@ -253,7 +270,7 @@ tests:
                 prod has no backup at nfs, nor anywhere else that sealwatch looks.
               description: >-
                 If prod loses its storage now, there is nothing to restore. Files there that are unfinished or no
-                snapshot: 3. Entries there with another file extension, folders and links: 2. Next: save a snapshot by hand
+                snapshot: 3. Entries there with another file extension or cluster id, folders and links: 2. Next: save a snapshot by hand
                 today, then repair the job. `sealwatch doctor` says why files do not count.
               runbook_url: "https://sealwatch.example.org/runbooks/stale-backup?cluster=prod&destination=nfs"
 
@@ -310,6 +327,8 @@ tests:
       - series: 'sealwatch_backup_listing_success{vault_cluster="prod",destination="job"}'
         values: "1x48"
       - series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="job"}'
+        values: "60x48"
+      - series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="job"}'
         values: "60x48"
       - series: 'sealwatch_backup_reported_trouble{vault_cluster="prod",destination="job",reason="failed"}'
         values: "0x48"
@@ -372,7 +391,7 @@ tests:
         values: "3600x48"
       - series: 'sealwatch_backup_listing_success{vault_cluster="prod",destination="job"}'
         values: "1x48"
-      - series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="job"}'
+      - series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="job"}'
         values: "600x48"
       - series: 'sealwatch_backup_reported_trouble{vault_cluster="prod",destination="job",reason="failed"}'
         values: "0x48"
@@ -384,7 +403,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: job }
             exp_annotations:
-              summary: "prod has no recent backup (job)"
+              summary: "prod has no recent backup from its backup job (job)"
               description: >-
                 Whatever was written since the last backup is lost if prod loses its storage.
                 Last success reported by job: 2h 20m 0s old. Its job is suspended. Expected: one every 1h 0m 0s.
@@ -408,7 +427,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: job }
             exp_annotations:
-              summary: "prod has no recent backup (job)"
+              summary: "prod has no recent backup from its backup job (job)"
               description: >-
                 Whatever was written since the last backup is lost if prod loses its storage.
                 Last success reported by job: none, or not known. Its last attempt failed. Expected: one every 1h 0m 0s.
@@ -533,9 +552,9 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x60" }
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="s3"}', values: "3600x60" }
-      - series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}'
+      - series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}'
         values: "300x12 3900x11"
-      - series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="s3"}'
+      - series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="s3"}'
         values: "600x24"
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertname="VaultBackupCopyBehind",alertstate="firing"}[100m])
@@ -559,9 +578,9 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x60" }
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="s3"}', values: "3600x60" }
-      - series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}'
+      - series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}'
         values: "300x60"
-      - series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="s3"}'
+      - series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="s3"}'
         values: "900x60"
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertname="VaultBackupCopyBehind",alertstate="firing"}[5h])
@@ -572,9 +591,9 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x60" }
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="s3"}', values: "86400x60" }
-      - series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}'
+      - series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}'
         values: "0+300x60"
-      - series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="s3"}'
+      - series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="s3"}'
         values: "300x60"
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertname="VaultBackupCopyBehind",alertstate="firing"}[5h])
@@ -585,9 +604,9 @@ tests:
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x60" }
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="s3"}', values: "3600x60" }
-      - series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"}'
+      - series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"}'
         values: "999999x60"
-      - series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="s3"}'
+      - series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="s3"}'
         values: "300x60"
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertname="VaultBackupCopyBehind",alertstate="firing"}[5h])
@@ -604,7 +623,7 @@ tests:
         values: "_ 0x11"
       - series: 'sealwatch_snapshot_last_attempt_timestamp_seconds{vault_cluster="prod",destination="nfs",instance="b"}'
         values: "_ 290x11"
-      - series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs",instance="a"}'
+      - series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs",instance="a"}'
         values: "65x12"
     alert_rule_test:
       - { eval_time: 15m, alertname: VaultSnapshotFailing }
@@ -642,7 +661,7 @@ tests:
         values: "0x12"
       - series: 'sealwatch_snapshot_last_attempt_timestamp_seconds{vault_cluster="prod",destination="nfs",instance="a"}'
         values: "60x12"
-      - series: 'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs",instance="a"}'
+      - series: 'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs",instance="a"}'
         values: "10 290x11"
     promql_expr_test:
       - expr: count_over_time(ALERTS{alertname="VaultSnapshotFailing",alertstate="firing"}[1h])

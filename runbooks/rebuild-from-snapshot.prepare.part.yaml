@@ -15,6 +15,7 @@ steps:
         - when: result.found
           say: "`${result.key}` in ${result.place} is intact: ${result.bytes} bytes, raft index ${result.index}."
         - else: No intact snapshot was found.
+        - { when: result.caution != "", warning: "${result.caution}" }
         - { when: result.passed_over.size() > 0, warning: '*Skipped:* ${result.passed_over.join("; ")}.' }
         - { when: result.unread.size() > 0, warning: '*Could not be read:* ${result.unread.join("; ")}.' }
     otherwise:
@@ -29,10 +30,10 @@ steps:
           offer: self
   - id: pin
     title: Tell sealwatch the cluster ID
-    when: "!steps.known.known"
+    when: '!steps.known.known || !(snapshot.cluster_id in ["", steps.known.cluster_id])'
     manual:
       - when: snapshot.cluster_id != ""
-        say: "First add `clusterId: ${snapshot.cluster_id}` to the cluster in sealwatch's configuration."
+        say: "First set `clusterId: ${snapshot.cluster_id}` for the cluster in sealwatch's configuration."
       - else: >-
           First find `cluster_id` in your monitoring or an old `status` output, and set it as `clusterId` in sealwatch's
           configuration. The rebuild also works without it.
@@ -44,7 +45,7 @@ steps:
     ifSkipped: sealwatch may then send its token to the temporary cluster, and has less proof that the old one is back.
     watch:
       check: vault.identity
-      until: result.known
+      until: result.known && snapshot.cluster_id in ["", result.cluster_id]
       every: 2s
       progress: [{ when: result.known, say: "The ID is ${result.cluster_id}." }, { else: The ID is not set yet. }]
   - id: needs

@@ -159,7 +159,7 @@ names:
   file: inputs.cluster + "-" + string(snapshot.index) + ".snap"
   old_product: 'snapshot.product == "" ? product : snapshot.product'
   known_id: steps.?pin.?cluster_id.orValue(steps.known.cluster_id)
-  old_id: 'known_id == "" ? snapshot.cluster_id : known_id'
+  old_id: 'snapshot.cluster_id == "" ? known_id : snapshot.cluster_id'
   all_nodes: steps.same.expected_nodes
   # Of the node that the snapshot is restored into:
   address: steps.seal.address

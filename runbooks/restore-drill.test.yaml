@@ -24,7 +24,7 @@ tests:
       gates: *agreed
       outcome: stopped
       says:
-        - "*The newest files are unusable:*"
+        - "*Newer files were skipped:*"
         - The last restore drill passed
         - tonight.snap is cut off.
         - Do not count on the newest backup in `nightly`

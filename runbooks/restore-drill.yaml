@@ -35,8 +35,9 @@ steps:
         - when: result.found
           say: "`${result.key}` of ${result.time} is intact: ${result.bytes} bytes, raft index ${result.index}."
         - else: No intact snapshot was found in `${inputs.destination}`.
+        - { when: result.caution != "", warning: "${result.caution}" }
         - when: size(result.passed_over) > 0
-          warning: "*The newest files are unusable:* ${result.passed_over}."
+          warning: "*Newer files were skipped:* ${result.passed_over}."
         - when: size(result.unread) > 0
           warning: "*Unreadable, and perhaps newer:* ${result.unread}."
     otherwise:

@@ -18,6 +18,8 @@ export type ActionContext = {
   readonly services: ActionServices;
   /** For a check: the id of the run that reads it. */
   readonly run?: string;
+  /** A schedule started the run. */
+  readonly isScheduled?: boolean;
   /** Set by `tolerateSlowAudit`: each request with a token gets a minute. */
   readonly isAuditSlow?: boolean;
   /** For `perform` and `manualCommand`: the preconditions as they were approved. See `requireApproved`. */

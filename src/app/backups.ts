@@ -4,9 +4,12 @@ import type { DestinationClient } from "../backup/destination-client.ts";
 import { createBucketDestination } from "../backup/destinations/bucket.ts";
 import { createDirectoryDestination } from "../backup/destinations/directory.ts";
 import { createS3Destination } from "../backup/destinations/s3.ts";
+import type { Owner } from "../backup/ownership.ts";
 import { createBackupWatch, type BackupWatch } from "../backup/watch.ts";
 import type { Backup } from "../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
+import { withDeadline } from "../lib/deadline.ts";
+import { identifyCluster } from "../lib/identify-cluster.ts";
 import { createLiveList } from "../lib/live-list.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import { credentialsOf } from "./aws-credentials.ts";
@@ -20,7 +23,7 @@ import {
 } from "./reporting-destinations.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
-type WithBackups = Pick<ClusterConfig, "name" | "backups" | "restoreDrill">;
+type WithBackups = Pick<ClusterConfig, "name" | "clusterId" | "backups" | "restoreDrill">;
 
 /** One watch for each configured backup destination. The collector `backup` starts them. */
 export type BackupWatches = {
@@ -32,6 +35,8 @@ export type BackupWatches = {
 
 type WatchedDestination = {
   readonly cluster: string;
+  /** Another configured id needs a new listing at once. */
+  readonly clusterId: string | undefined;
   readonly backup: Backup;
   readonly drillEveryMs: number | undefined;
 };
@@ -49,7 +54,7 @@ export function createBackupWatches(
       destination,
       intervalMs: backup.interval,
       isOpaque: backup.opaque,
-      verifier: openVerifier(cluster, backup, destination, logger),
+      verifier: openVerifier(cluster, backup, destination, { ...environment, logger }),
       drills: destination.storage && drills && createDrillWatch(() => drills.get(cluster, backup.name), systemTimers),
       drillEveryMs,
       refreshMs: backup.refresh,
@@ -59,12 +64,17 @@ export function createBackupWatches(
     });
   });
   const follow = (entries: readonly WithBackups[]): void => {
-    const destinations = entries.flatMap(({ name: cluster, backups, restoreDrill }) => {
+    const destinations = entries.flatMap(({ name: cluster, clusterId, backups, restoreDrill }) => {
       // One destination shows the interval, so that an overdue drill is one alert.
       const stored = backups.filter((backup) => openDestinationClient(backup, environment).storage !== undefined);
       const drilled = stored.find(({ opaque }) => opaque !== true) ?? stored[0];
       const everyMs = restoreDrill?.every;
-      return backups.map((backup) => ({ cluster, backup, drillEveryMs: backup === drilled ? everyMs : undefined }));
+      return backups.map((backup) => ({
+        cluster,
+        clusterId,
+        backup,
+        drillEveryMs: backup === drilled ? everyMs : undefined,
+      }));
     });
     for (const watch of watches.follow(destinations).went) void watch.stop();
   };
@@ -78,41 +88,30 @@ export function openDestinationClient(
   environment: DestinationEnvironment,
   logger: Logger = silentLogger,
 ): DestinationClient {
-  const { name, suffix, otherSuffix, opaque, directory, s3 } = backup;
-  if (directory !== undefined)
-    return createDirectoryDestination({ name, directory, prefix: backup.prefix, suffix, otherSuffix, opaque });
+  const { name, suffix, otherSuffix, opaque, directory, s3, gcs, azure } = backup;
+  const owner = async (signal: AbortSignal): Promise<Owner | undefined> => await findOwner(environment, signal);
+  const common = { name, suffix, otherSuffix, opaque, owner, hasAgent: backup.take !== undefined };
+  if (directory !== undefined) return createDirectoryDestination({ ...common, directory, prefix: backup.prefix });
   if (s3 !== undefined) {
-    const readCredentials = credentialsOf(s3, environment);
-    return createS3Destination({
-      ...s3,
-      name,
-      suffix,
-      otherSuffix,
-      opaque,
-      readCredentials,
-      proxies: environment.env,
-      clock: systemClock,
-      logger,
-    });
+    const login = { readCredentials: credentialsOf(s3, environment), proxies: environment.env };
+    return createS3Destination({ ...s3, ...common, ...login, clock: systemClock, logger });
   }
-  if (backup.gcs !== undefined)
-    return createBucketDestination({
-      name,
-      suffix,
-      otherSuffix,
-      opaque,
-      clock: systemClock,
-      storage: openGcs(backup.gcs, environment),
-    });
-  if (backup.azure !== undefined)
-    return createBucketDestination({
-      name,
-      suffix,
-      otherSuffix,
-      opaque,
-      storage: openAzure(backup.azure, environment),
-    });
+  if (gcs !== undefined)
+    return createBucketDestination({ ...common, clock: systemClock, storage: openGcs(gcs, environment) });
+  if (azure !== undefined) return createBucketDestination({ ...common, storage: openAzure(azure, environment) });
   const reporting = openReportingDestination(backup, environment);
   if (reporting !== undefined) return reporting;
   throw new Error(`backup ${name} has no destination: the configuration was not checked`);
+}
+
+/** The store opens a moment after the exporter, and backups are monitored without it too. */
+const STORE_WAIT_MS = 10_000;
+
+async function findOwner(environment: DestinationEnvironment, signal: AbortSignal): Promise<Owner | undefined> {
+  const { owner, storeOpened } = environment;
+  const cluster = environment.cluster?.();
+  if (owner !== undefined || cluster === undefined) return owner;
+  if (storeOpened !== undefined && cluster.knownIdentity() === undefined)
+    await withDeadline(storeOpened, { timers: systemTimers, timeoutMs: STORE_WAIT_MS, signal }, () => undefined);
+  return await identifyCluster(cluster, signal);
 }

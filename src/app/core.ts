@@ -104,6 +104,7 @@ export function openRuns(
   { config, env, catalog, files, logger, current = () => config, ...options }: CoreOptions,
   { store, clusters, diagnosis }: Pick<Core, "store" | "clusters"> & { readonly diagnosis: Diagnosis },
 ): RunningService {
+  const { records } = store;
   const settings = {
     ...config,
     watches: options.watches,
@@ -111,11 +112,11 @@ export function openRuns(
       return current().clusters;
     },
   };
-  const { services, close } = openActionServices(settings, { env, clusters }, store.runs, logger);
+  const { services, close } = openActionServices(settings, { env, clusters, records }, store.runs, logger);
   const restoreDrills = createRestoreDrills({
     clusters: () => current().clusters,
     environment: { env },
-    records: createDrillRecords(store.records),
+    records: createDrillRecords(records),
     logger,
   });
   const readAccess = createReadAccess(() => ({ ...config, ...current() }), { env });

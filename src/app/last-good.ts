@@ -22,7 +22,8 @@ export function openLastGood(config: WithClusters, environment: SecretEnvironmen
       const message = `cannot look for a snapshot of ${cluster}: it has no backup destination; add one to clusters[].backups`;
       throw new FailureError({ reason: "refused", retryable: false, message });
     }
-    const destinations = backups.map((backup) => withListingLimit(openDestinationClient(backup, environment)));
+    const owned = { ...environment, ...(search.owner && { owner: search.owner }) };
+    const destinations = backups.map((backup) => withListingLimit(openDestinationClient(backup, owned)));
     return await findLastGood(destinations, search);
   };
 }

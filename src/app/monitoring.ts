@@ -84,7 +84,8 @@ export function openMonitoring(options: MonitoringOptions): MonitoringContext {
     readIntervalMs: () => reloadable.config.current().exporter.readInterval,
   });
   const drills = createDrillRecords(store.store.records);
-  const watches = createBackupWatches(config.clusters, { env, clusters: clusters.byName }, logger, drills);
+  const environment = { env, clusters: clusters.byName, records: store.store.records, storeOpened: store.opened };
+  const watches = createBackupWatches(config.clusters, environment, logger, drills);
   const kmsKeys = createKeyWatches(config.clusters, { env }, logger);
   const logs: MonitoringContext["logs"] = {};
   const diagnosis = diagnosisOf(options, store, { backups: watches.all, keys: kmsKeys.all, logs });

@@ -1,19 +1,31 @@
 import type { DestinationClient } from "../backup/destination-client.ts";
 import { createCronJobDestination } from "../backup/destinations/cron-job.ts";
 import { createSnapshotAutoDestination } from "../backup/destinations/snapshot-auto.ts";
+import type { Owner } from "../backup/ownership.ts";
 import type { Backup } from "../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { FailureError } from "../lib/failure.ts";
 import type { SecretEnvironment } from "../lib/files/read-secret.ts";
 import type { PolicyRule } from "../lib/vault-policy.ts";
+import type { RecordStore } from "../runs/runner/ports.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { snapshotAutoStatus } from "../vault/endpoints/raft.ts";
 
-/** Only listing a `snapshotAuto` needs `cluster`, so a caller that wants a storage leaves it out. */
-export type DestinationEnvironment = SecretEnvironment & { readonly cluster?: () => VaultCluster | undefined };
+/** Only a listing needs `cluster`, so a caller that wants a storage leaves it out. */
+export type DestinationEnvironment = SecretEnvironment & {
+  readonly cluster?: () => VaultCluster | undefined;
+  /** Whose snapshots count. Default: those of `cluster`. */
+  readonly owner?: Owner;
+  /** Resolves when the store, which has the cluster's id, is open. */
+  readonly storeOpened?: Promise<unknown>;
+};
 
 /** For the destinations of all clusters. A reload updates `clusters` in place. */
-export type DestinationsEnvironment = SecretEnvironment & { readonly clusters?: ReadonlyMap<string, VaultCluster> };
+export type DestinationsEnvironment = Omit<DestinationEnvironment, "cluster" | "owner"> & {
+  readonly clusters?: ReadonlyMap<string, VaultCluster>;
+  /** Keeps the lists of corrupt files. */
+  readonly records?: Pick<RecordStore, "get" | "put">;
+};
 
 export function environmentOf(cluster: string, environment: DestinationsEnvironment): DestinationEnvironment {
   return { ...environment, cluster: () => environment.clusters?.get(cluster) };

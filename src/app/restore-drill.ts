@@ -10,11 +10,13 @@ import { RestoreDrill } from "../config/sections/backup/restore-drill.ts";
 import { drillCredentials, type ClusterConfig } from "../config/sections/cluster.ts";
 import type { SecretEnvironment } from "../lib/files/read-secret.ts";
 import { openDestinationClient } from "./backups.ts";
+import type { DestinationEnvironment } from "./reporting-destinations.ts";
 import { systemClock, systemIds, systemTimers, terminalUser } from "./system.ts";
 
 /** `drillRestore` on this machine. */
 export async function runRestoreDrill(request: RestoreDrillRequest, options: DrillOptions): Promise<DrillResult> {
-  return await drillRestore({ ...request, ...setupOf(request.config, request.environment) }, options);
+  const { config, environment, source } = request;
+  return await drillRestore({ ...request, ...setupOf(config, { ...environment, cluster: () => source }) }, options);
 }
 
 /** `findMissingPrerequisites` on this machine. */
@@ -27,7 +29,7 @@ export async function findMissingDrillPrerequisites(
   return await findMissingPrerequisites(config, destination, { ...setupOf(config, environment), environment, signal });
 }
 
-function setupOf(config: ClusterConfig, environment: SecretEnvironment): DrillSetup {
+function setupOf(config: ClusterConfig, environment: DestinationEnvironment): DrillSetup {
   return {
     settings: config.restoreDrill ?? RestoreDrill.parse({}),
     credentials: drillCredentials(config),

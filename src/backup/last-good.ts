@@ -3,8 +3,9 @@ import { NoSuchObject } from "../cloud/object-failures.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { suggestion } from "../lib/nearest.ts";
-import type { Flaw } from "./listing.ts";
+import type { BackupListing, BackupObject, Flaw } from "./listing.ts";
 import type { DestinationClient, BackupStorage } from "./destination-client.ts";
+import { createOriginCheck, type RestoreOwner } from "./origin-check.ts";
 import { readBackup } from "./read-backup.ts";
 import { InvalidSnapshotError, type VerifiedSnapshot } from "./read-snapshot.ts";
 import { readMetadata, type SnapshotMetadata } from "./snapshot-metadata.ts";
@@ -22,6 +23,8 @@ export type GoodSnapshot = {
   readonly read: VerifiedSnapshot;
   /** Undefined if there is none, or if it describes another file. */
   readonly metadata: SnapshotMetadata | undefined;
+  /** A sentence that a person must read before a restore, because the snapshot may not be of this cluster. */
+  readonly caution?: string | undefined;
 };
 
 /** Both lists are text, and each item begins with its destination. */
@@ -39,8 +42,8 @@ export type LastGoodSearch = {
   readonly destination?: string | undefined;
   /** Only this file name or key is tried, however old it is. */
   readonly name?: string | undefined;
-  /** A snapshot whose metadata names another id is skipped. */
-  readonly clusterId?: string | undefined;
+  /** Snapshots of other clusters are skipped. */
+  readonly owner?: RestoreOwner | undefined;
   /** Replaces `readBackup`, to keep the bytes too. An error of its own ends the search. */
   readonly verify?: (content: AsyncIterable<Uint8Array>, bytes: number | undefined) => Promise<VerifiedSnapshot>;
 };
@@ -51,6 +54,7 @@ type Candidate = {
   readonly key: string;
   readonly bytes: number | undefined;
   readonly at: Timestamp | undefined;
+  readonly metadata: SnapshotMetadata | undefined;
 };
 
 /** A destination's candidates, and what is known about it without reading a snapshot. */
@@ -63,15 +67,13 @@ type CandidateList = {
 
 /**
  * Finds the newest snapshot that passes full verification. It reads one file after the other, the newest first, and
- * calls no Vault. Throws `aborted`, and `not-found` for an unknown destination.
+ * calls no Vault. A snapshot from before a rebuild is taken only if the cluster has no good one since. Throws `aborted`, and `not-found` for an unknown destination.
  */
 export async function findLastGood(clients: readonly DestinationClient[], search: LastGoodSearch): Promise<LastGood> {
   const chosen = selectDestinations(clients, search);
   const candidateLists = await Promise.all(chosen.map(async (client) => await listCandidates(client, search)));
-  const { found, failed } = await tryNewestFirst(
-    candidateLists.flatMap(({ candidates }) => candidates),
-    search,
-  );
+  const all = candidateLists.flatMap(({ candidates }) => candidates);
+  const { found, failed } = await tryInOrder(all, search);
   if (search.signal.aborted) throw aborted();
   const broken = candidateLists
     .flatMap((candidateList) => candidateList.broken ?? [])
@@ -90,12 +92,24 @@ export async function findLastGood(clients: readonly DestinationClient[], search
   };
 }
 
-async function tryNewestFirst(candidates: readonly Candidate[], search: LastGoodSearch) {
+async function tryInOrder(candidates: readonly Candidate[], search: LastGoodSearch) {
+  const newestFirst = candidates.toSorted((left, right) => (right.at ?? 0) - (left.at ?? 0));
+  const originOf = createOriginCheck(newestFirst, search);
   const failed = new Map<Candidate, Verdict>();
-  for (const candidate of candidates.toSorted((left, right) => (right.at ?? 0) - (left.at ?? 0))) {
-    const verdict = await tryCandidate(candidate, search);
-    if ("read" in verdict) return { found: verdict, failed };
-    failed.set(candidate, verdict);
+  const later: Candidate[] = [];
+  const attempt = async (candidate: Candidate): Promise<GoodSnapshot | undefined> => {
+    const { refusal, caution } = originOf(candidate);
+    const verdict = refusal === undefined ? await tryCandidate(candidate, search) : { flaw: refusal };
+    if ("read" in verdict) return { ...verdict, ...(caution !== undefined && { caution }) };
+    return void failed.set(candidate, verdict);
+  };
+  for (const candidate of newestFirst) {
+    const found = originOf(candidate).isFormer === true ? void later.push(candidate) : await attempt(candidate);
+    if (found !== undefined) return { found, failed };
+  }
+  for (const candidate of later) {
+    const found = await attempt(candidate);
+    if (found !== undefined) return { found, failed };
   }
   return { found: undefined, failed };
 }
@@ -138,21 +152,19 @@ async function listCandidates(client: DestinationClient, { name, signal }: LastG
   if (storage === undefined) return { candidates: [] };
   if (name !== undefined) {
     const key = name.startsWith(storage.keyOf("")) ? name : storage.keyOf(name);
-    const at = await readWrittenAt(storage, key, signal);
-    return { candidates: [{ destination, storage, key, bytes: undefined, at }] };
+    return { candidates: [{ destination, storage, key, ...(await describe(storage, { name: key }, signal)) }] };
   }
   try {
-    const { recent, objects, brokenSince = [], ignored } = await client.list(signal);
+    const listing = await client.list(signal);
+    const { recent, otherClusters = [], brokenSince = [] } = listing;
     const candidates: Candidate[] = [];
-    for (const { name: key, sizeBytes: bytes, modifiedMs } of recent)
-      candidates.push({
-        destination,
-        storage,
-        key,
-        bytes,
-        at: (await readWrittenAt(storage, key, signal)) ?? modifiedMs,
-      });
-    const untried = objects > recent.length ? "older snapshots were not tried; give the name of one" : ignored?.summary;
+    for (const object of [...recent, ...otherClusters]) {
+      const described = await describe(storage, object, signal);
+      // Without its metadata, nothing else would keep another cluster's snapshot out.
+      if (recent.includes(object) || described.metadata !== undefined)
+        candidates.push({ destination, storage, key: object.name, ...described });
+    }
+    const untried = describeUntried(listing);
     return {
       candidates,
       broken: brokenSince.map((each) => ({
@@ -164,6 +176,23 @@ async function listCandidates(client: DestinationClient, { name, signal }: LastG
   } catch (error) {
     return { candidates: [], ifExhausted: `${destination}: ${toFailure(error).message}` };
   }
+}
+
+function describeUntried({ objects, recent, ignored }: BackupListing): string | undefined {
+  if (objects > recent.length) return "older snapshots were not tried; give the name of one";
+  const { suffix = 0, folder = 0, link = 0 } = ignored?.counts ?? {};
+  return suffix + folder + link > 0 ? ignored?.summary : undefined;
+}
+
+async function describe(
+  storage: BackupStorage,
+  { name, sizeBytes: bytes, modifiedMs }: Pick<BackupObject, "name"> & Partial<BackupObject>,
+  signal: AbortSignal,
+): Promise<Pick<Candidate, "bytes" | "at" | "metadata">> {
+  // A snapshot restores without its metadata.
+  const metadata = await readMetadata(storage, name, { signal }).catch(() => undefined);
+  const at = (await readWrittenAt(storage, name, signal)) ?? modifiedMs;
+  return { bytes, at, metadata: bytes === undefined || bytes === metadata?.bytes ? metadata : undefined };
 }
 
 /** Enough for the first header of the archive, and too little to unpack to more than a few MiB. */
@@ -197,12 +226,8 @@ async function startOfPacked(file: AsyncIterable<Uint8Array>, signal: AbortSigna
 type Verdict = GoodSnapshot | { readonly flaw: string } | { readonly doubt: string } | { readonly isMissing: true };
 
 async function tryCandidate(candidate: Candidate, search: LastGoodSearch): Promise<Verdict> {
-  const { destination, storage, key, bytes, at } = candidate;
-  const { signal, clusterId, verify = async (content) => await readBackup(content, { signal }) } = search;
-  // A snapshot restores without its metadata.
-  const metadata = await readMetadata(storage, key, { signal }).catch(() => undefined);
-  if (clusterId !== undefined && (metadata?.clusterId ?? clusterId) !== clusterId)
-    return { flaw: `is of the cluster with the id ${metadata?.clusterId}, and this one has ${clusterId}` };
+  const { destination, storage, key, bytes, at, metadata } = candidate;
+  const { signal, verify = async (content) => await readBackup(content, { signal }) } = search;
   let unreadable: unknown;
   const content = async function* (): AsyncGenerator<Uint8Array> {
     try {

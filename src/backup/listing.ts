@@ -9,6 +9,10 @@ export type BackupObject = {
   readonly sizeBytes: number;
   /** Equal for two names of the same content (S3's ETag, a hard link's inode); undefined if unknown. */
   readonly content?: string | undefined;
+  /** A file's inode change time. Unlike `modifiedMs`, it also changes if a copy with the same time replaces the file. */
+  readonly changedMs?: number;
+  /** A person or a run took it. It can be restored, but does not show that the backup job works. */
+  readonly isOneOff?: true;
 };
 
 /** Why an object with a backup's name is not one. `no-snapshot` is mostly text, such as an error page. */
@@ -41,8 +45,8 @@ export type BrokenBackup = Pick<BackupObject, "name" | "modifiedMs"> & {
   readonly damage?: Damage;
 };
 
-/** Why an entry is skipped: it has another `suffix`, or it is a `folder` or a symbolic `link`. */
-export type IgnoreReason = "suffix" | "folder" | "link";
+/** Why an entry is skipped: it has another `suffix`, is a `folder` or a symbolic `link`, or is of another `cluster`. */
+export type IgnoreReason = "suffix" | "folder" | "link" | "cluster";
 
 /** Entries that a listing skipped. */
 export type Ignored = {
@@ -77,11 +81,13 @@ export type BackupListing = {
   readonly isPacked?: true;
   /** The newest backup whose content differs from that of `newest`. */
   readonly previous: BackupObject | undefined;
-  /** `newest` and the good backups before it, at most eight, newest first, each with another content. */
+  /** The newest good backups, newest first, each with another content: at most eight of the job, and eight one-offs. */
   readonly recent: readonly BackupObject[];
+  /** Snapshots with another cluster id: the newest eight that have this cluster's name, and the newest of the rest. */
+  readonly otherClusters?: readonly BackupObject[];
   /** Classified by its name and size alone. Undefined if there is none, or if the destination does not report it. */
   readonly oldest: BackupObject | undefined;
-  /** Whether `latest` refers to the newest backup; undefined if there is no `latest`. */
+  /** Whether `latest` refers to the newest backup, or to the job's newest; undefined if there is no `latest`. */
   readonly pointerCurrent: boolean | undefined;
 };
 

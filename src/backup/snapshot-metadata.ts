@@ -19,9 +19,13 @@ const SnapshotMetadata = z.object({
   cluster: z.string(),
   /** The destination whose schedule took it. Missing up to version 1.0.0, and if the file was written after a crash. */
   destination: z.string().optional(),
+  /** True if no backup job took it, but a person or a run that was not scheduled. Missing up to version 1.3.0. */
+  oneOff: z.boolean().optional(),
   // These are missing if the node did not say; all but the id also if the file was written after a crash.
   clusterId: z.string().optional(),
   node: z.string().optional(),
+  /** The node's. Missing up to version 1.3.0. */
+  address: z.string().optional(),
   product: z.string().optional(),
   version: z.string().optional(),
   seal: z
@@ -36,13 +40,14 @@ const SnapshotMetadata = z.object({
 export type SnapshotMetadata = Readonly<z.infer<typeof SnapshotMetadata>>;
 
 /** The facts that the snapshot itself does not contain. */
-export type SnapshotOrigin = Pick<SnapshotMetadata, "cluster" | "clusterId" | "node" | "product" | "version"> & {
-  readonly takenAt: Timestamp;
-};
+export type SnapshotOrigin = Pick<
+  SnapshotMetadata,
+  "cluster" | "clusterId" | "node" | "address" | "product" | "version" | "oneOff"
+> & { readonly takenAt: Timestamp };
 
 export function metadataOf(read: VerifiedSnapshot, origin: SnapshotOrigin): SnapshotMetadata {
   const { bytes, sha256, index, term, seal } = read;
-  const { takenAt, cluster, clusterId, node, product, version } = origin;
+  const { takenAt, cluster, clusterId, node, address, product, version, oneOff } = origin;
   return {
     takenAt: new Date(takenAt).toISOString(),
     bytes,
@@ -50,8 +55,10 @@ export function metadataOf(read: VerifiedSnapshot, origin: SnapshotOrigin): Snap
     index,
     term,
     cluster,
+    oneOff,
     clusterId,
     node,
+    address,
     product: product === "unknown" ? undefined : product,
     version: version === "" ? undefined : version,
     seal,

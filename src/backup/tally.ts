@@ -1,3 +1,5 @@
+import { isScheduled } from "../lib/backups.ts";
+import type { Attribution } from "./attribution.ts";
 import {
   SMALLEST_BYTES,
   type BackupListing,
@@ -14,6 +16,8 @@ import { inDateOrder, provesMonthFirst, type DateOrder } from "./name-order.ts";
 export type Tally = {
   /** `object` is undefined if it is irrelevant or has vanished. A backup that is too small counts as half-written. */
   readonly add: (kind: NameKind, object: BackupObject | undefined) => void;
+  /** Adds a snapshot that does not count, because it has another cluster id. */
+  readonly addOther: (ownership: "namesake" | "foreign", object: BackupObject) => void;
   /** Adds a `latest` link by its target, which is undefined if it is not in the destination. */
   readonly addLink: (target: string | undefined) => void;
   /** The newest backups according to their names. The content check may still find flaws in them. */
@@ -35,6 +39,8 @@ const emptyCounts = () => ({
   // Which reading of `03-04-2026` is right may only show in the last name, so both are kept.
   backups: { "day-first": emptyGroup(), "month-first": emptyGroup() },
   order: "day-first" as DateOrder,
+  oneOffs: emptyGroup(),
+  others: { namesake: emptyGroup(), foreign: emptyGroup() },
   copies: emptyGroup(),
   small: emptyGroup(),
   smallCopies: emptyGroup(),
@@ -56,6 +62,7 @@ export function createTally(suffix: string, counts = emptyCounts()): Tally {
       // Such objects often have the same ETag, which must not merge them into one.
       addTo(kind === "backup" ? counts.small : counts.smallCopies, { ...object, content: undefined });
     },
+    addOther: (ownership, object) => addTo(counts.others[ownership], object),
     addLink: (target) => void counts.links.add(target),
     newest: () => counted(counts).newest,
     listing: (findings = { flaws: new Map(), doubts: new Map() }) => listingOf(counts, findings),
@@ -65,27 +72,46 @@ export function createTally(suffix: string, counts = emptyCounts()): Tally {
 
 function addComplete(counts: Counts, kind: "backup" | "pointer", object: BackupObject): void {
   if (kind === "pointer") return addTo(counts.copies, object);
+  if (!isScheduled(object)) return addTo(counts.oneOffs, object);
   if (provesMonthFirst(object.name)) counts.order = "month-first";
   addTo(counts.backups["day-first"], object, "day-first");
   addTo(counts.backups["month-first"], object, "month-first");
 }
 
-/** A `latest` without other backups is not a pointer but the backup itself, overwritten each time. */
-function counted({ backups, order, copies }: Counts): Group {
-  return backups[order].count === 0 ? copies : backups[order];
+/** Without other backups of the job, `latest` is not a pointer but the backup itself, overwritten each time. */
+function isLatestTheBackup({ backups, order }: Counts): boolean {
+  return backups[order].count === 0;
+}
+
+/** The job's backups and the one-offs are counted apart, so that neither can push the other out of the newest. */
+function counted(counts: Counts): Group {
+  const { backups, order, copies, oneOffs } = counts;
+  const job = isLatestTheBackup(counts) ? copies : backups[order];
+  const newestFirst = (left: BackupObject, right: BackupObject): number => (isNewer(left, right, order) ? -1 : 1);
+  const oldest = [job.oldest ?? [], oneOffs.oldest ?? []].flat().toSorted(newestFirst).at(-1);
+  const newest = [...job.newest, ...oneOffs.newest].toSorted(newestFirst);
+  return { count: job.count + oneOffs.count, newest, ...(oldest && { oldest }) };
+}
+
+function isPointerCurrent(counts: Counts, good: readonly BackupObject[]): boolean | undefined {
+  const { copies, smallCopies, links } = counts;
+  const copy = isLatestTheBackup(counts) ? undefined : (copies.newest[0] ?? smallCopies.newest[0]);
+  if (links.size === 0 && copy === undefined) return undefined;
+  return [good[0], good.find(isScheduled)].some(
+    (target) => target !== undefined && (links.has(target.name) || (copy !== undefined && isCopyOf(copy, target))),
+  );
 }
 
 function listingOf(counts: Counts, findings: Findings): BackupListing {
   const { flaws } = findings;
-  const { copies, small, smallCopies, links } = counts;
+  const { small, smallCopies, others } = counts;
   const held = counted(counts);
   const good = held.newest.filter(({ name }) => !flaws.has(name));
   const [newest] = good;
-  const copy = held === copies ? undefined : (copies.newest[0] ?? smallCopies.newest[0]);
-  const current = newest !== undefined && (links.has(newest.name) || (copy !== undefined && isCopyOf(copy, newest)));
+  const otherClusters = [...others.namesake.newest, ...others.foreign.newest.slice(0, 1)];
   const broken = [
     ...held.newest.flatMap((object) => toBroken(object, flaws.get(object.name))),
-    ...[...small.newest, ...(held === copies ? smallCopies.newest : [])].flatMap((object) =>
+    ...[...small.newest, ...(isLatestTheBackup(counts) ? smallCopies.newest : [])].flatMap((object) =>
       toBroken(object, object.sizeBytes === 0 ? "empty" : "too-small"),
     ),
   ].filter((object) => newest === undefined || object.modifiedMs > newest.modifiedMs);
@@ -99,8 +125,9 @@ function listingOf(counts: Counts, findings: Findings): BackupListing {
     ...(newest !== undefined && unverifiedReasonOf(newest, findings)),
     previous: good[1],
     recent: good,
+    ...(otherClusters.length > 0 && { otherClusters }),
     oldest: oldestOf(held.oldest, good, flaws),
-    pointerCurrent: links.size === 0 && copy === undefined ? undefined : current,
+    pointerCurrent: isPointerCurrent(counts, good),
   };
 }
 
@@ -157,12 +184,25 @@ export type IgnoredTally = {
   readonly copy: () => IgnoredTally;
 };
 
+export type Sums = { readonly tally: Tally; readonly ignored: IgnoredTally };
+
+/** Adds a file to the backups, unless it is another cluster's. */
+export function addAttributed({ tally, ignored }: Sums, by: Attribution, kind: NameKind, object: BackupObject): void {
+  if (kind === "metadata") return by.noteMetadata(object);
+  if (kind === "pointer" && !by.isOwnPointer(object.name)) return;
+  if (kind !== "backup") return tally.add(kind, object);
+  const { ownership, isOneOff } = by.of(object);
+  if (ownership === "own") return tally.add(kind, isOneOff ? { ...object, isOneOff } : object);
+  tally.addOther(ownership, object);
+  ignored.add("cluster", object.name);
+}
+
 const SHOWN_CHARACTERS = 60;
 
 /** The result does not depend on the order in which entries are added. */
 export function createIgnoredTally(
   suffix: string,
-  counts = { suffix: 0, folder: 0, link: 0 },
+  counts = { suffix: 0, folder: 0, link: 0, cluster: 0 },
   examples = new Map<IgnoreReason, string>(),
 ): IgnoredTally {
   const resembles = (name: string): boolean => name.toLowerCase().includes(suffix.toLowerCase());
@@ -182,7 +222,7 @@ export function createIgnoredTally(
       if (example === undefined || isBetter(name, example)) examples.set(reason, name);
     },
     listing: () => {
-      const parts = [...describe("suffix"), ...describe("folder"), ...describe("link")];
+      const parts = [...describe("cluster"), ...describe("suffix"), ...describe("folder"), ...describe("link")];
       return parts.length === 0 ? {} : { ignored: { counts, summary: `ignored: ${parts.join(", ")}` } };
     },
     copy: () => createIgnoredTally(suffix, { ...counts }, new Map(examples)),
@@ -201,6 +241,7 @@ function describeReason(reason: IgnoreReason, count: number, suffix: string): st
           : [`file that does not end in ${suffix}`, `files that do not end in ${suffix}`],
       folder: ["folder that is not searched", "folders that are not searched"],
       link: ["symbolic link", "symbolic links"],
+      cluster: ["snapshot with another cluster's id", "snapshots with another cluster's id"],
     } as const
   )[reason];
   return count === 1 ? one : several;

@@ -1,3 +1,4 @@
+import { isScheduled, newestScheduled } from "../lib/backups.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { BackupListing, BackupObject, BrokenBackup, Damage, UnverifiedReason } from "./listing.ts";
 import type { VerifiedSnapshot } from "./read-snapshot.ts";
@@ -28,7 +29,10 @@ export function applyVerifications(
 ): VerifiedListing {
   if (listing.newest === undefined) return listing;
   const all = listing.recent.map((object) => ({ object, verification: verificationOf(object) }));
-  const counted = countedOf(all);
+  const counted = [
+    ...countedOf(all.filter(({ object }) => isScheduled(object))),
+    ...countedOf(all.filter(({ object }) => !isScheduled(object))),
+  ].toSorted((left, right) => listing.recent.indexOf(left.object) - listing.recent.indexOf(right.object));
   const recent = counted.map(({ object }) => object);
   const [newest] = counted;
   const newer = newest === undefined ? all : all.slice(0, listing.recent.indexOf(newest.object));
@@ -64,6 +68,7 @@ function withOnly(listing: BackupListing, recent: readonly BackupObject[]): Back
   const { oldest, pointerCurrent } = listing;
   // A pointer to an object that no longer counts is wrong. Where any other one points, the listing does not say.
   const pointerToEarlier = pointerCurrent === true ? false : undefined;
+  const isPointedAt = (object: BackupObject, at: number): boolean => at === 0 || object === newestScheduled(listing);
   return {
     ...listing,
     objects: listing.objects - dropped.length,
@@ -72,7 +77,9 @@ function withOnly(listing: BackupListing, recent: readonly BackupObject[]): Back
     previous: recent[1],
     recent,
     oldest: dropped.some(({ name }) => name === oldest?.name) ? recent.at(-1) : oldest,
-    pointerCurrent: recent[0] === listing.recent[0] ? pointerCurrent : pointerToEarlier,
+    pointerCurrent: listing.recent.every((object, at) => !isPointedAt(object, at) || recent.includes(object))
+      ? pointerCurrent
+      : pointerToEarlier,
   };
 }
 

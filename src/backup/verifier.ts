@@ -1,8 +1,9 @@
-import { mayBeUnfinished } from "../lib/backups.ts";
+import { isScheduled, mayBeUnfinished } from "../lib/backups.ts";
 import { formatBytes } from "../lib/bytes.ts";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
-import { abortable } from "../lib/deadline.ts";
+import { abortable, withDeadline } from "../lib/deadline.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
+import { createCorruptMemory, type CorruptMemory, type StoredText } from "./corrupt-memory.ts";
 import type { BackupListing, BackupObject } from "./listing.ts";
 import type { BackupStorage } from "./destination-client.ts";
 import { applyVerifications, type Verification, type VerifiedListing } from "./verified-listing.ts";
@@ -11,10 +12,13 @@ import { verifyObject } from "./verify-object.ts";
 /** Reads the newest backup of one destination to its end, each object once, and remembers the results. */
 export type Verifier = {
   /**
-   * Reads the listing's newest object, and the one before it for as long as they are damaged. One read runs at a time.
+   * Reads the listing's newest object and the job's newest, and the one before each for as long as they are damaged.
+   * One read runs at a time.
    * Resolves when there is nothing more to read now; never rejects, but hangs as long as the disk does.
    */
   readonly verify: (listing: BackupListing) => Promise<void>;
+  /** Loads the files that an earlier process or another replica found corrupt. Never rejects, and waits only briefly. */
+  readonly recall: () => Promise<void>;
   /** Applies the results so far to a listing. Reads nothing. */
   readonly evaluate: (listing: BackupListing) => VerifiedListing;
   /** The result so far for one object. */
@@ -47,6 +51,8 @@ type VerifierOptions = {
   readonly destination: string;
   readonly storage: Pick<BackupStorage, "read" | "where">;
   readonly budgetBytes: number;
+  /** Keeps the list of corrupt files. */
+  readonly memory?: StoredText | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger?: Logger;
@@ -57,13 +63,17 @@ const PENDING: Verification = { result: "pending" };
 /** Several times the objects that a listing names, so that none of them is read twice. */
 const MAX_CACHED_RESULTS = 64;
 
+/** Backups are monitored without the store too. */
+const STORE_WAIT_MS = 10_000;
+
 export function createVerifier(options: VerifierOptions): Verifier {
   const stopping = new AbortController();
-  const { known, read, usage, attempt } = createReader(options, stopping.signal);
+  const corrupt = createCorruptMemory(options.storage.where, options.memory);
+  const { known, read, usage, attempt } = createReader(options, corrupt, stopping.signal);
   let wanted: BackupListing | undefined;
   let underWay: Promise<void> | undefined;
-  const verifyListing = async (listing: BackupListing): Promise<void> => {
-    for (const object of listing.recent) {
+  const verifyFirstGood = async (objects: readonly BackupObject[], listing: BackupListing): Promise<void> => {
+    for (const object of objects) {
       const { result } = await attempt(object, skipReasonOf(object, listing, options.clock.now()));
       if (stopping.signal.aborted || result !== "damaged") return;
     }
@@ -71,7 +81,9 @@ export function createVerifier(options: VerifierOptions): Verifier {
   const work = async (): Promise<void> => {
     for (let listing = wanted; listing !== undefined; listing = wanted) {
       wanted = undefined;
-      await verifyListing(listing);
+      await verifyFirstGood(listing.recent, listing);
+      if (!stopping.signal.aborted && !listing.recent.every(isScheduled))
+        await verifyFirstGood(listing.recent.filter(isScheduled), listing);
     }
     underWay = undefined;
   };
@@ -80,6 +92,11 @@ export function createVerifier(options: VerifierOptions): Verifier {
       if (stopping.signal.aborted) return;
       wanted = listing;
       await (underWay ??= work());
+    },
+    recall: async () => {
+      if (options.memory === undefined) return;
+      const limit = { timers: options.timers, timeoutMs: STORE_WAIT_MS, signal: stopping.signal };
+      await withDeadline(corrupt.sync(), limit, () => undefined);
     },
     evaluate: (listing) => applyVerifications(listing, known),
     known,
@@ -98,14 +115,19 @@ type Reader = Pick<Verifier, "known" | "read" | "usage"> & {
 };
 
 /** The results and the budget, which the listings and the snapshot agent share. */
-function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
+function createReader(options: VerifierOptions, corrupt: CorruptMemory, stop: AbortSignal): Reader {
   const { budgetBytes, clock } = options;
   const budget = createBudget(budgetBytes, clock);
   const results = new Map<string, Verification>();
   let evaluatedAt: Timestamp | undefined;
   // A hung system call cannot be interrupted. Until it returns, no other object is read.
   let hung: Verification | undefined;
-  const known = (object: BackupObject): Verification => results.get(keyOf(object)) ?? hung ?? PENDING;
+  const known = (object: BackupObject): Verification => {
+    const damage = corrupt.get(keyOf(object));
+    return damage === undefined ? (results.get(keyOf(object)) ?? hung ?? PENDING) : { result: "damaged", ...damage };
+  };
+  // A corrupt file is read again after a restart and after any change, because a repair may keep its time and size.
+  const readRevisions = new Map<string, string>();
   const attempt = async (
     object: BackupObject,
     given?: Verification,
@@ -114,8 +136,9 @@ function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
     const { signal = stop, reserveBytes = 0, onPiece } = readOptions ?? {};
     const before = known(object);
     const skipReason = given ?? budget.refusal(object.sizeBytes, reserveBytes);
-    // If failed reads have used up the budget, their cause is reported instead.
-    const stands = isFinal(before) || (skipReason?.result === "budget" && before.result === "unreadable");
+    const [key, revision] = [keyOf(object), `${object.content} ${object.changedMs}`];
+    const mayBeRepaired =
+      before.result === "damaged" && skipReason === undefined && readRevisions.get(key) !== revision;
     const readNow = async (): Promise<Verification> => {
       const spend = (bytes: number): void => {
         budget.spend(bytes);
@@ -124,13 +147,17 @@ function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
       const onStall = (why: string): void => void (hung = { result: "unreadable", why });
       const result = await verifyObject(object, { ...options, stop: signal, spend, onStall });
       hung = undefined;
-      if (isFinal(result)) evaluatedAt = clock.now();
+      if (!isFinal(result)) return mayBeRepaired ? before : result;
+      evaluatedAt = clock.now();
+      remember(readRevisions, key, revision);
+      corrupt.set(key, result.result === "damaged" ? { finding: result.finding, why: result.why } : undefined);
+      void corrupt.sync();
       return result;
     };
-    const found = stands ? before : (skipReason ?? (await readNow()));
+    const found = stands(before, skipReason) && !mayBeRepaired ? before : (skipReason ?? (await readNow()));
     if (signal.aborted) return found;
     if (found.result !== before.result) logResult(options, object, found);
-    remember(results, keyOf(object), found);
+    remember(results, key, found.result === "pending" || found.result === "damaged" ? undefined : found);
     return found;
   };
   return {
@@ -139,6 +166,11 @@ function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
     read: async (object, readOptions) => await attempt(object, undefined, readOptions),
     usage: () => ({ budgetBytes, readBytes: budget.total(), evaluatedAt }),
   };
+}
+
+/** If failed reads have used up the budget, their cause is reported instead. */
+function stands(before: Verification, skipReason: Verification | undefined): boolean {
+  return isFinal(before) || (skipReason?.result === "budget" && before.result === "unreadable");
 }
 
 function keyOf({ name, modifiedMs, sizeBytes }: BackupObject): string {
@@ -150,9 +182,9 @@ function isFinal({ result }: Verification): boolean {
   return result === "verified" || result === "damaged" || result === "foreign";
 }
 
-function remember(known: Map<string, Verification>, key: string, verification: Verification): void {
+function remember<T>(known: Map<string, T>, key: string, value: T | undefined): void {
   known.delete(key);
-  if (verification.result !== "pending") known.set(key, verification);
+  if (value !== undefined) known.set(key, value);
   for (const oldest of [...known.keys()].slice(0, -MAX_CACHED_RESULTS)) known.delete(oldest);
 }
 
@@ -209,6 +241,7 @@ function logResult(options: VerifierOptions, { name }: BackupObject, found: Veri
 
 /** Waits for the verification of a listing until the signal aborts. The read goes on afterwards. */
 export async function verifyUntil(verifier: Verifier, listing: BackupListing, signal: AbortSignal): Promise<void> {
-  // `verify` never rejects, so this only ignores the abort.
-  await abortable(verifier.verify(listing), signal).catch(() => undefined);
+  const verifying = verifier.recall().then(async () => await verifier.verify(listing));
+  // Neither rejects, so this only ignores the abort.
+  await abortable(verifying, signal).catch(() => undefined);
 }

@@ -77,7 +77,7 @@ export function createBackupWatch(options: WatchOptions): BackupWatch {
     const beganAt = clock.now();
     const before = state;
     try {
-      const listing = await listInTime(stopped);
+      const [listing] = await Promise.all([listInTime(stopped), verifier?.recall()]);
       state = { ...state, listing, failure: undefined, listedAt: beganAt };
       void verifier?.verify(listing);
     } catch (error) {

@@ -21,18 +21,24 @@ function addSave(snapshot: Command, cli: Cli): void {
       "--to <destination>",
       "Save to the backup destination with this name in `clusters[].backups`. Default: the first destination that stores files",
     )
+    .option(
+      "--scheduled",
+      "Count the snapshot as the work of your backup job. Use it when cron or a timer runs this command",
+    )
     .addOption(configOption(cli.env))
     .addOption(jsonOption())
-    .action(async (file: string | undefined, flags: WithConfig & { cluster?: string; to?: string }) => {
-      const { snapshotSave } = await import("./subcommands/snapshot-save.ts");
-      cli.done(
-        await withSettings(
-          cli,
-          flags.config,
-          async (settings) => await snapshotSave(cli, settings, { ...flags, file }),
-        ),
-      );
-    });
+    .action(
+      async (file: string | undefined, flags: WithConfig & { cluster?: string; to?: string; scheduled?: boolean }) => {
+        const { snapshotSave } = await import("./subcommands/snapshot-save.ts");
+        cli.done(
+          await withSettings(
+            cli,
+            flags.config,
+            async (settings) => await snapshotSave(cli, settings, { ...flags, file }),
+          ),
+        );
+      },
+    );
 }
 
 function addInspect(snapshot: Command, cli: Cli): void {

@@ -63,8 +63,7 @@ export const demoRules: readonly DemoRule[] = [
     alert: "VaultBackupStale",
     severity: "warning",
     runbook: "stale-backup",
-    summary: (labels) =>
-      `${labels["vault_cluster"]} has no recent backup: what was written since the last one is lost when its storage is.`,
+    summary: (labels) => `${labels["vault_cluster"]} has no recent backup from its backup job.`,
     firing: (samples) => clustersWith(samples, "stale-backup").map((labels) => ({ ...labels, destination: "demo" })),
   },
   {

@@ -15,3 +15,20 @@ export function mayBeUnfinished({ modifiedMs }: { readonly modifiedMs: Timestamp
 export function writesAtRisk(committed: number | undefined, snapshot: number | undefined): number | undefined {
   return committed === undefined || snapshot === undefined || snapshot > committed ? undefined : committed - snapshot;
 }
+
+type Backup = { readonly isOneOff?: true; readonly modifiedMs: Timestamp };
+
+export function isScheduled({ isOneOff }: Backup): boolean {
+  return isOneOff !== true;
+}
+
+/** The newest good backup that the backup job made. It says whether the job runs, and not what a restore loses. */
+export function newestScheduled<T extends Backup>({ recent }: { readonly recent: readonly T[] }): T | undefined {
+  return recent.find(isScheduled);
+}
+
+/** Says when the job last made a backup, for a destination whose newest backup is a one-off. */
+export function describeJob(at: Timestamp | undefined, formatTime: (at: Timestamp) => string): string {
+  const last = at === undefined ? "has made no backup" : `made its last backup ${formatTime(at)}`;
+  return `the newest is a one-off snapshot, and the backup job ${last}`;
+}

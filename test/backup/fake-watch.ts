@@ -41,7 +41,7 @@ export function fakeWatch(state: Partial<BackupState>, destination = "nfs", clus
 export function listedWatch(listedAt: number): BackupWatch {
   const newest = { name: "b.snap", modifiedMs: listedAt - 60_000, sizeBytes: 2048 };
   const previous = { name: "a.snap", modifiedMs: listedAt - 120_000, sizeBytes: 3072 };
-  const ignored = { counts: { suffix: 3, folder: 1, link: 0 }, summary: "ignored: 3 files, 1 folder" };
+  const ignored = { counts: { suffix: 3, folder: 1, link: 0, cluster: 0 }, summary: "ignored: 3 files, 1 folder" };
   const listing = {
     objects: 2,
     partialObjects: 1,
@@ -86,6 +86,7 @@ export function provenWatch(
     ...fakeWatch({ ...listed, listing: { ...EMPTY, ...listed.listing, verification, ...change } }, "s3"),
     verifier: {
       verify: async () => await Promise.resolve(),
+      recall: async () => await Promise.resolve(),
       evaluate: (listing) => listing,
       known: () => ({ result: "pending" }),
       read: async () => await Promise.resolve({ result: "pending" }),

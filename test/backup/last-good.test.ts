@@ -168,7 +168,7 @@ describe("the last good snapshot", () => {
       "2.snap": [snapshotOfDay(2), 2],
       "2.snap.json": [metadataOf(snapshotOfDay(2), "theirs"), 2],
     });
-    expect(await find([destination], { clusterId: "ours" })).toMatchObject({
+    expect(await find([destination], { owner: { cluster: "prod", clusterId: "ours", addresses: [] } })).toMatchObject({
       facts: { key: "1.snap", metadata: { clusterId: "ours", version: "2.7.2" } },
       passedOver: [textWith("shared", "2.snap", "id theirs", "ours")],
     });

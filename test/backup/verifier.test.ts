@@ -1,9 +1,11 @@
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";
+import type { StoredText } from "../../src/backup/corrupt-memory.ts";
 import type { BackupListing, UnverifiedReason } from "../../src/backup/listing.ts";
 import { createTally } from "../../src/backup/tally.ts";
 import { createVerifier } from "../../src/backup/verifier.ts";
 import { createBackupWatch } from "../../src/backup/watch.ts";
+import { newestScheduled } from "../../src/lib/backups.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { silentLogger, type LogFacts } from "../../src/lib/logger.ts";
 import { createManualTime, settled, T0 } from "../runs/runner/manual-time.ts";
@@ -19,7 +21,7 @@ const LOST = new FailureError({ reason: "unreachable", retryable: true, message:
 type Source = () => AsyncIterable<Uint8Array>;
 
 /** A destination in memory. `next` holds what the next reads give instead of the file. */
-function verifierOf(budgetBytes = 1e9) {
+function verifierOf(budgetBytes = 1e9, memory?: StoredText) {
   const time = createManualTime();
   const files = new Map<string, { readonly content: Buffer; readonly modifiedMs: number }>();
   const [reads, logged, next]: [string[], string[], Source[]] = [[], [], []];
@@ -33,6 +35,7 @@ function verifierOf(budgetBytes = 1e9) {
     destination: "nfs",
     storage: { where: "/nfs", read },
     budgetBytes,
+    memory,
     ...time,
     logger: { ...silentLogger, info: log, warn: log },
   });
@@ -41,7 +44,12 @@ function verifierOf(budgetBytes = 1e9) {
   const list = (doubt?: UnverifiedReason): BackupListing => {
     const tally = createTally(".snap");
     for (const [name, { content, modifiedMs }] of files)
-      tally.add("backup", { name, modifiedMs, sizeBytes: content.length });
+      tally.add("backup", {
+        name,
+        modifiedMs,
+        sizeBytes: content.length,
+        ...(name.includes("manual") && { isOneOff: true }),
+      });
     return { ...tally.listing(), ...(doubt && { doubt }) };
   };
   const poll = async (listing = list()) => {
@@ -279,5 +287,59 @@ describe("a watch that verifies", () => {
 
     expect(watch.state()).toMatchObject({ listedAt: T0 + 5000, listing: { verification: { result: "pending" } } });
     expect(time.pending()).toBe(0);
+  });
+});
+
+describe("a corrupt backup", () => {
+  const sharedText = (): StoredText => {
+    let text: string | undefined;
+    return { load: async () => text, save: async (next) => void (text = next) };
+  };
+  /** A new process that has listed the one file, and read nothing yet. */
+  const start = async (memory: StoredText, content: Buffer, budgetBytes?: number) => {
+    const started = verifierOf(budgetBytes, memory);
+    started.put("a.snap", content);
+    await settled();
+    await started.verifier.recall();
+    return { ...started, counted: () => started.verifier.evaluate(started.list()).newest?.name };
+  };
+
+  it("does not count in a later process, even while it cannot be read again", async () => {
+    const memory = sharedText();
+    await (await start(memory, FLIPPED)).poll();
+
+    const withoutBudget = await start(memory, FLIPPED, 1);
+    expect([withoutBudget.counted(), (await withoutBudget.poll()).newest]).toEqual([undefined, undefined]);
+    const failing = await start(memory, FLIPPED);
+    failing.next.push(() => {
+      throw LOST;
+    });
+    expect((await failing.poll()).newest).toBeUndefined();
+  });
+
+  it("counts once a good file of the same name, time and size has replaced it, also in later processes", async () => {
+    const memory = sharedText();
+    await (await start(memory, FLIPPED)).poll();
+
+    expect((await (await start(memory, WHOLE)).poll()).verification?.result).toBe("verified");
+    expect((await start(memory, WHOLE)).counted()).toBe("a.snap");
+  });
+
+  it("is read only once by one process, and does not count while the store fails", async () => {
+    const fail = async (): Promise<never> => await Promise.reject(LOST);
+    const { poll, reads } = await start({ load: fail, save: fail }, FLIPPED);
+    await poll();
+
+    expect([(await poll()).newest, reads]).toEqual([undefined, ["a.snap"]]);
+  });
+
+  it("of the job is found behind a good one-off snapshot", async () => {
+    const { put, poll } = verifierOf();
+    put("a.snap", WHOLE, 3 * HOUR);
+    put("b.snap", FLIPPED, 2 * HOUR);
+    put("manual.snap", WHOLE);
+    const listing = await poll();
+
+    expect([listing.newest?.name, newestScheduled(listing)?.name]).toEqual(["manual.snap", "a.snap"]);
   });
 });

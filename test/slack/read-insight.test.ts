@@ -295,6 +295,19 @@ describe("insight into verification and restore drills", () => {
     lastPassedAt: NOW - hours * HOUR,
   });
 
+  it.each([
+    [72, "stale"],
+    [2, "fresh"],
+  ])("rates a destination by the job's backup of %i hours ago, and not by a newer one-off", async (hours, state) => {
+    const newest = { name: "manual.snap", modifiedMs: NOW - HOUR, sizeBytes: 2048, isOneOff: true } as const;
+    const recent = [newest, { name: "job.snap", modifiedMs: NOW - hours * HOUR, sizeBytes: 2048 }];
+    expect(await factsOf(NOW, { newest, recent })).toMatchObject({
+      state,
+      newest: { at: NOW - HOUR },
+      job: { at: NOW - hours * HOUR },
+    });
+  });
+
   it("gives no writes at risk for a cluster that does not respond, and no drill without the store", async () => {
     expect(await factsOf(NOW, { lastDrill: undefined })).toMatchObject({
       why: undefined,

@@ -6,17 +6,19 @@ const DAY = 86_400;
 const NO_DESTINATION = "No destination is configured, or none can be listed.";
 
 const written = highest("sealwatch_backup_last_object_timestamp_seconds", "destination");
+const scheduled = highest("sealwatch_backup_last_scheduled_timestamp_seconds", "destination");
 const interval = highest("sealwatch_backup_interval_seconds", "destination");
 
 /** By destination, evaluated as the alert VaultBackupStale does. */
 const state = {
-  query: `2 * (abs(time() - ${written}) > bool 2 * ${interval}) or 0 * ${interval} + 1`,
+  query: `2 * (abs(time() - ${scheduled}) > bool 2 * ${interval}) or 0 * ${interval} + 1`,
   valueLabels: { 0: ["recent", "green"], 1: ["not listed", "orange"], 2: ["overdue", "red"] },
   empty: "no destination is known",
   runbook: "stale-backup",
 } as const;
 
-const STATES = "Overdue: no backup from the last two intervals. Not listed: sealwatch cannot read the destination.";
+const STATES =
+  "Overdue: the job made no backup in the last two intervals. Not listed: sealwatch cannot read the destination.";
 
 export const backupState = stat({
   ...state,

@@ -64,7 +64,7 @@ export const snapshotSave = defineAction({
     const takenAt = clock.now();
     const { body } = await active.streamRaftSnapshot({ signal });
     try {
-      const origin = { ...(await readOrigin(context, active)), takenAt };
+      const origin = { ...(await readOrigin(context, active)), takenAt, oneOff: context.isScheduled !== true };
       const options = { signal, destination, origin };
       const { bytes, sha256, index } = await target.save(cluster.name, name, withProgress(context, body), options);
       return { name, bytes, sha256, index, from: active.name };
@@ -125,7 +125,9 @@ async function readOrigin(context: ActionContext, active: VaultNode) {
     throw new FailureError({ reason: "standby", retryable: true, message });
   }
   const product = await cluster.product(unauditedRead(context));
-  return { cluster: cluster.name, clusterId: health?.clusterId, node: active.name, product, version: health?.version };
+  const clusterId = health?.clusterId ?? cluster.knownIdentity()?.clusterId;
+  const { name: node, address } = active;
+  return { cluster: cluster.name, clusterId, node, address, product, version: health?.version };
 }
 
 async function* withProgress(

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { GoodSnapshot } from "../../backup/last-good.ts";
 import type { Timestamp } from "../../lib/clock.ts";
+import { identifyCluster } from "../../lib/identify-cluster.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
@@ -18,7 +19,7 @@ export const backupLastGood = defineCheck({
   summary: "Find the newest intact snapshot",
   input: z.strictObject({
     destination: z.string().optional().describe("Only this destination is searched; empty means all."),
-    name: z.string().optional().describe("Only this file name or key is tried; empty means the newest eight of each."),
+    name: z.string().optional().describe("Only this file name or key is tried; empty means the newest ones of each."),
   }),
   output: z.object({
     found: z.boolean().describe("A snapshot was read to its end, and every checksum is right."),
@@ -40,6 +41,7 @@ export const backupLastGood = defineCheck({
     served_time: z.string().describe("When sealwatch last saw an active node in the cluster."),
     served_index: z.int().describe("The raft index that this leader had committed then."),
     passed_over: z.array(z.string()).describe("Newer snapshots that are corrupt or of another cluster, each with why."),
+    caution: z.string().describe("A warning if it may be of another cluster, or the cluster had another id before."),
     unread: z
       .array(z.string())
       .describe("Destinations and files that could not be read, each with why. They may hold a newer snapshot."),
@@ -60,7 +62,7 @@ export const backupLastGood = defineCheck({
       signal,
       destination: destination === "" ? undefined : destination,
       name: name === "" ? undefined : name,
-      clusterId: cluster.knownIdentity()?.clusterId,
+      owner: await identifyCluster(cluster, signal),
     });
     const served = await services.lastServed?.(cluster.name);
     return {
@@ -70,6 +72,7 @@ export const backupLastGood = defineCheck({
       served_time: timeOf(served?.at),
       served_index: served?.value ?? 0,
       passed_over: shortened(passedOver),
+      caution: found?.caution ?? "",
       unread: shortened(unread),
     };
   },

@@ -1,6 +1,8 @@
 import { Archived } from "../../cloud/object-failures.ts";
+import { isScheduled } from "../../lib/backups.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
+import { listWithAttribution, type Attribution, type AttributionOptions } from "../attribution.ts";
 import { createContentCheck, FIRST_BYTES, LAST_BYTES, type ContentCheck, type HeadAndTail } from "../content-check.ts";
 import {
   kindOfName,
@@ -11,9 +13,9 @@ import {
   type NameKind,
 } from "../listing.ts";
 import type { BackupStorage, StorageDestination } from "../destination-client.ts";
-import { createIgnoredTally, createTally, type IgnoredTally, type Tally } from "../tally.ts";
+import { addAttributed, createIgnoredTally, createTally, type Sums } from "../tally.ts";
 
-type BucketOptions = Suffixes & {
+type BucketOptions = AttributionOptions & {
   readonly name: string;
   readonly opaque?: boolean | undefined;
   readonly storage: BackupStorage;
@@ -30,6 +32,8 @@ const TAIL = 200;
 /** Each `latest` costs an incremental listing one more request. */
 const MAX_POINTERS = 3;
 
+const PARALLEL_READS = 8;
+
 /** The longest time for which a change among the older keys can go unseen. */
 const FULL_EVERY_MS = 3_600_000;
 
@@ -40,43 +44,38 @@ const OVERDUE_GAPS = 1.5;
  * Lists the backups in a storage that has only objects: no folders and no links. If a full listing had many pages and
  * its keys sorted by time, the next ones read only the last keys again and add what the earlier ones counted.
  */
-export function createBucketDestination({
-  name,
-  suffix,
-  otherSuffix,
-  opaque,
-  storage,
-  clock,
-}: BucketOptions): StorageDestination {
+export function createBucketDestination(options: BucketOptions): StorageDestination {
+  const { name, suffix, otherSuffix, opaque, storage, clock } = options;
   const bucket = { storage, suffix, otherSuffix, prefix: storage.keyOf(""), check: createContentCheck(suffix, opaque) };
   let last: { readonly head: Head; readonly at: Timestamp } | undefined;
-  return {
-    name,
-    storage,
-    list: async (signal) => {
-      if (clock === undefined) return (await listAll({ ...bucket, signal })).listing;
+  const list = listWithAttribution(
+    { ...options, parallelReads: PARALLEL_READS },
+    async (attribution, { signal, isChanged }) => {
+      const walk = { ...bucket, attribution, signal };
+      if (clock === undefined) return (await listAll(walk)).listing;
       const now = clock.now();
-      if (last !== undefined && Math.abs(now - last.at) < FULL_EVERY_MS) {
-        const listing = await listTail({ ...bucket, signal }, last.head);
+      if (!isChanged && last !== undefined && Math.abs(now - last.at) < FULL_EVERY_MS) {
+        const listing = await listTail(walk, last.head);
         if (listing !== undefined && !isOverdue(listing, now)) return listing;
       }
       last = undefined;
-      const { listing, head } = await listAll({ ...bucket, signal });
+      const { listing, head } = await listAll(walk);
       if (head !== undefined) last = { head, at: now };
       return listing;
     },
-  };
+  );
+  return { name, storage, list };
 }
 
 type Walk = Suffixes & {
   readonly storage: BackupStorage;
   readonly prefix: string;
   readonly check: ContentCheck;
+  readonly attribution: Attribution;
   readonly signal: AbortSignal;
 };
 
 type Entry = { readonly kind: NameKind; readonly object: BackupObject };
-type Sums = { readonly tally: Tally; readonly ignored: IgnoredTally };
 
 /** The totals of a full listing before the key `from`. Pointers change, so the sums leave them out. */
 type Head = Sums & { readonly from: string; readonly pointers: readonly string[] };
@@ -88,17 +87,18 @@ async function listAll(walk: Walk): Promise<{ readonly listing: BackupListing; r
   const pointers: Entry[] = [];
   let tail: readonly Entry[] = [];
   let pages = 0;
+  walk.attribution.restart();
   for await (const page of storage.pages({ signal })) {
     pages += 1;
     const entries = [...tail, ...page.map((object) => order.see(entryOf(walk, object)))];
     tail = entries.splice(-TAIL);
     for (const entry of entries) {
       if (entry.kind === "pointer" && pointers.length <= MAX_POINTERS) pointers.push(entry);
-      else add(sums, entry);
+      else add(walk, sums, entry);
     }
   }
   const whole = copyOf(sums);
-  for (const entry of [...pointers, ...tail]) add(whole, entry);
+  for (const entry of [...pointers, ...tail]) add(walk, whole, entry);
   const listing = await conclude(walk, whole);
   const from = tail[0]?.object.name;
   const isWorthIt = pages >= MANY_PAGES && order.holds() && pointers.length <= MAX_POINTERS;
@@ -111,12 +111,12 @@ async function listTail(walk: Walk, { from, pointers, ...head }: Head): Promise<
   const sums = copyOf(head);
   const order = watchOrder();
   for await (const page of walk.storage.pages({ signal: walk.signal, from })) {
-    for (const object of page) if (object.name >= from) add(sums, order.see(entryOf(walk, object)));
+    for (const object of page) if (object.name >= from) add(walk, sums, order.see(entryOf(walk, object)));
   }
-  if (!order.holds() || sums.tally.newest().some(({ name }) => name < from)) return undefined;
+  if (!order.holds() || sums.tally.newest().some((each) => isScheduled(each) && each.name < from)) return undefined;
   for (const key of pointers) {
     const object = await find(walk, key);
-    if (object !== undefined) add(sums, { kind: "pointer", object });
+    if (object !== undefined) add(walk, sums, { kind: "pointer", object });
   }
   return await conclude(walk, sums);
 }
@@ -130,7 +130,8 @@ async function find({ storage, signal }: Walk, key: string): Promise<BackupObjec
 }
 
 /** The job may have gone on under keys that sort earlier, as `01-12-2026` does after `30-11-2026`. */
-function isOverdue({ recent }: BackupListing, now: Timestamp): boolean {
+function isOverdue(listing: BackupListing, now: Timestamp): boolean {
+  const recent = listing.recent.filter(isScheduled);
   const gaps = recent.slice(1).map(({ modifiedMs }, at) => (recent[at]?.modifiedMs ?? modifiedMs) - modifiedMs);
   const usual = gaps.toSorted((left, right) => left - right)[Math.floor(gaps.length / 2)];
   return usual === undefined || now - (recent[0]?.modifiedMs ?? 0) > OVERDUE_GAPS * usual;
@@ -155,10 +156,10 @@ function entryOf(walk: Walk, object: BackupObject): Entry {
   return { kind: kindOfName(object.name, suffixFor(object.name, walk), walk.prefix), object };
 }
 
-function add({ tally, ignored }: Sums, { kind, object }: Entry): void {
-  tally.add(kind, object);
+function add({ attribution }: Walk, sums: Sums, { kind, object }: Entry): void {
+  addAttributed(sums, attribution, kind, object);
   // An empty object whose key ends in a slash is how consoles represent a folder.
-  if (kind === "other" && !object.name.endsWith("/")) ignored.add("suffix", object.name);
+  if (kind === "other" && !object.name.endsWith("/")) sums.ignored.add("suffix", object.name);
 }
 
 function copyOf({ tally, ignored }: Sums): Sums {

@@ -37,6 +37,7 @@ export async function readObject(directory: string, name: Buffer): Promise<Backu
     name: readable(name),
     ...(isUtf8(name) ? {} : { rawName: name }),
     modifiedMs: Math.floor(found.mtimeMs),
+    changedMs: found.ctimeMs,
     sizeBytes: found.size,
     content: found.nlink > 1 ? String(found.ino) : undefined,
   };

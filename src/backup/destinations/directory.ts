@@ -1,5 +1,6 @@
 import { open, realpath } from "node:fs/promises";
 import path from "node:path";
+import { listWithAttribution, type Attribution, type AttributionOptions } from "../attribution.ts";
 import { createContentCheck, FIRST_BYTES, LAST_BYTES, type ContentCheck, type HeadAndTail } from "../content-check.ts";
 import {
   kindOfName,
@@ -11,12 +12,12 @@ import {
   type NameKind,
 } from "../listing.ts";
 import type { StorageDestination } from "../destination-client.ts";
-import { createIgnoredTally, createTally } from "../tally.ts";
+import { addAttributed, createIgnoredTally, createTally } from "../tally.ts";
 import { ignoreVanished, openEntries, pathOf, readable, readObject } from "./directory-entries.ts";
 import { codeOf, failureOf, REASONS } from "./directory-failure.ts";
 import { createDirectoryStorage } from "./directory-storage.ts";
 
-type DirectoryOptions = Suffixes & {
+type DirectoryOptions = AttributionOptions & {
   readonly name: string;
   readonly directory: string;
   /** Entries whose name begins otherwise belong to another destination. */
@@ -28,17 +29,15 @@ type DirectoryOptions = Suffixes & {
 export function createDirectoryDestination(options: DirectoryOptions): StorageDestination {
   const { name, directory, prefix = "", suffix, otherSuffix, opaque } = options;
   const check = createContentCheck(suffix, opaque);
-  return {
-    name,
-    storage: createDirectoryStorage(directory, prefix),
-    list: async (signal) => {
-      try {
-        return await listDirectory({ directory, prefix, suffix, otherSuffix, signal, check });
-      } catch (error) {
-        throw failureOf(error, { directory, task: "list backups", right: "read" });
-      }
-    },
-  };
+  const storage = createDirectoryStorage(directory, prefix);
+  const list = listWithAttribution({ ...options, storage, parallelReads: 1 }, async (attribution, { signal }) => {
+    try {
+      return await listDirectory({ directory, prefix, suffix, otherSuffix, signal, check, attribution });
+    } catch (error) {
+      throw failureOf(error, { directory, task: "list backups", right: "read" });
+    }
+  });
+  return { name, storage, list };
 }
 
 type Walk = Suffixes & {
@@ -46,6 +45,7 @@ type Walk = Suffixes & {
   readonly prefix: string;
   readonly signal: AbortSignal;
   readonly check: ContentCheck;
+  readonly attribution: Attribution;
 };
 
 const WORTH_LSTAT: ReadonlySet<NameKind> = new Set(["backup", "pointer"]);
@@ -53,9 +53,16 @@ const WORTH_LSTAT: ReadonlySet<NameKind> = new Set(["backup", "pointer"]);
 /**
  * One file at a time, so that a hung network disk blocks only one of libuv's four threads. DNS lookups need them too.
  */
-async function listDirectory({ directory, prefix, signal, check, ...suffixes }: Walk): Promise<BackupListing> {
+async function listDirectory(walk: Walk): Promise<BackupListing> {
+  const { directory, prefix, signal, check, attribution, ...suffixes } = walk;
   const tally = createTally(suffixes.suffix);
   const ignored = createIgnoredTally(suffixes.suffix);
+  const addFile = async (kind: NameKind, name: string, rawName: Buffer): Promise<void> => {
+    const needsDetails = kind === "metadata" ? attribution.needsDetails(name) : WORTH_LSTAT.has(kind);
+    const object = needsDetails ? await readObject(directory, rawName) : { name, modifiedMs: 0, sizeBytes: 0 };
+    if (object !== undefined) addAttributed({ tally, ignored }, attribution, kind, object);
+  };
+  attribution.restart();
   for await (const entry of await openEntries(directory)) {
     signal.throwIfAborted();
     const name = readable(entry.name);
@@ -63,12 +70,11 @@ async function listDirectory({ directory, prefix, signal, check, ...suffixes }: 
     const suffix = suffixFor(name, suffixes);
     const kind = kindOfName(name, suffix, prefix);
     if (entry.isDirectory()) ignored.add("folder", name);
-    else if (entry.isSymbolicLink() && namesLatest(name, suffix, prefix))
-      tally.addLink(await targetIn(directory, entry.name));
-    else if (entry.isSymbolicLink()) ignored.add("link", name);
+    else if (entry.isSymbolicLink() && namesLatest(name, suffix, prefix)) {
+      if (attribution.isOwnPointer(name)) tally.addLink(await targetIn(directory, entry.name));
+    } else if (entry.isSymbolicLink()) ignored.add("link", name);
     else if (kind === "other") ignored.add("suffix", name);
-    else if (entry.isFile())
-      tally.add(kind, WORTH_LSTAT.has(kind) ? await readObject(directory, entry.name) : undefined);
+    else if (entry.isFile()) await addFile(kind, name, entry.name);
   }
   const findings = await check(tally.newest(), async (object) => {
     signal.throwIfAborted();

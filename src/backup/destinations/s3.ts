@@ -1,5 +1,6 @@
 import type { _Object as S3Object, ListObjectsV2CommandOutput } from "@aws-sdk/client-s3";
 import { NoSuchObject } from "../../cloud/object-failures.ts";
+import type { AttributionOptions } from "../attribution.ts";
 import type { BackupObject } from "../listing.ts";
 import { watchContent, type BackupStorage, type StorageDestination } from "../destination-client.ts";
 import { createBucketDestination } from "./bucket.ts";
@@ -11,9 +12,8 @@ import { copyObject, uploadObject } from "./s3-upload.ts";
  * A bucket of S3 or a compatible server. Incomplete uploads are not counted, because S3 does not list them. No error
  * contains the credentials.
  */
-export function createS3Destination(options: S3Options): StorageDestination {
-  const { name, suffix, otherSuffix, opaque, clock } = options;
-  return createBucketDestination({ name, suffix, otherSuffix, opaque, clock, storage: createS3Storage(options) });
+export function createS3Destination(options: S3Options & AttributionOptions): StorageDestination {
+  return createBucketDestination({ ...options, storage: createS3Storage(options) });
 }
 
 const PUT = "s3:GetObject, s3:PutObject, s3:AbortMultipartUpload and s3:ListBucket";

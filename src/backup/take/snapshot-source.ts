@@ -30,7 +30,8 @@ export function activeNodeSource(options: SourceOptions): SnapshotSource {
       const { clusterId: claim, version } = await active.health(call);
       if (isForeignId(claim, ours)) throw new FailureError(foreignNodeFailure(cluster.name, active, { claim, ours }));
       const product = await cluster.product(call);
-      const origin = { cluster: cluster.name, clusterId: ours ?? claim, node: active.name, product, version };
+      const { name: node, address } = active;
+      const origin = { cluster: cluster.name, clusterId: ours ?? claim, node, address, product, version };
       try {
         return await options.withLogin(async (own) => {
           const { body } = await own.node(active.name).stream(raftSnapshot, { ...call, timeoutMs: SNAPSHOT_MS });

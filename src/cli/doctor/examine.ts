@@ -1,5 +1,5 @@
 import type { PollCluster } from "../../actions/services.ts";
-import { openVerifier, peekLastDrills } from "../../app/backup-proofs.ts";
+import { openVerifier, peekedRecords, peekLastDrills } from "../../app/backup-proofs.ts";
 import { openDestinationClient } from "../../app/backups.ts";
 import type { LastDrill } from "../../backup/last-drill.ts";
 import type { VerifiedListing } from "../../backup/verified-listing.ts";
@@ -278,7 +278,7 @@ export async function examineBackups(
   const list = async (config: Backup): Promise<VerifiedListing> => {
     const client = openDestinationClient(config, { env, cluster: () => cluster });
     const listing = await untilAborted(client.list(signal), signal, `cannot list backups at ${config.name}`);
-    const verifier = openVerifier(cluster.name, config, client);
+    const verifier = openVerifier(cluster.name, config, client, { records: peekedRecords(store, env) });
     if (verifier === undefined) return listing;
     await verifyUntil(verifier, listing, signal);
     verifier.stop();

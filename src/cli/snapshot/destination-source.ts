@@ -1,11 +1,13 @@
 import { openDestinationClient } from "../../app/backups.ts";
 import type { BackupStorage } from "../../backup/destination-client.ts";
+import type { Config } from "../../config/schema.ts";
 import { Backup } from "../../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import type { Cli } from "../options.ts";
 import type { Env } from "../settings.ts";
 import { unreadable, type SnapshotSource } from "./snapshot-source.ts";
+import { withCluster } from "./with-cluster.ts";
 
 type Clusters = readonly Pick<ClusterConfig, "name" | "backups">[];
 
@@ -16,9 +18,14 @@ type BackupSelector = {
 };
 
 /** Opens the newest backup of a configured destination, or the named file in it. */
-export async function openDestination(cli: Cli, clusters: Clusters, wanted: BackupSelector): Promise<SnapshotSource> {
+export async function openDestination(
+  cli: Cli,
+  { clusters, store }: Pick<Config, "clusters" | "store">,
+  wanted: BackupSelector,
+): Promise<SnapshotSource> {
   const { io, env, signal } = cli;
-  const { list, storage } = openDestinationClient(chooseBackup(clusters, wanted), { env });
+  const { config, backup } = chooseBackup(clusters, wanted);
+  const { storage } = openDestinationClient(backup, { env });
   if (storage === undefined)
     throw unreadable(
       wanted.destination,
@@ -28,7 +35,14 @@ export async function openDestination(cli: Cli, clusters: Clusters, wanted: Back
   const { file } = wanted;
   if (file !== undefined)
     return openObject(storage, file.startsWith(storage.keyOf("")) ? file : storage.keyOf(file), signal);
-  const { newest, brokenSince = [], ignored } = await list(signal);
+  const {
+    newest,
+    brokenSince = [],
+    ignored,
+  } = await withCluster(
+    { config, store, env },
+    async (cluster) => await openDestinationClient(backup, { env, cluster: () => cluster }).list(signal),
+  );
   const [broken] = brokenSince;
   // The listing skips a broken file, but here the last job's result is the one to inspect.
   const latest = broken ?? newest;
@@ -39,18 +53,22 @@ export async function openDestination(cli: Cli, clusters: Clusters, wanted: Back
   return { ...openObject(storage, latest.name, signal), bytes: latest === newest ? newest.sizeBytes : undefined };
 }
 
-function chooseBackup(clusters: Clusters, { destination, cluster }: BackupSelector): Backup {
+function chooseBackup(
+  clusters: readonly ClusterConfig[],
+  { destination, cluster }: BackupSelector,
+): { readonly config: ClusterConfig; readonly backup: Backup } {
   const names = clusters.map(({ name }) => name);
   if (cluster !== undefined && !names.includes(cluster))
     throw unreadable(destination, "not-found", `there is no cluster "${cluster}"${suggestion(cluster, names)}`);
   const backups = clusters
     .filter(({ name }) => cluster === undefined || name === cluster)
-    .flatMap((each) => each.backups);
-  const [found, other] = backups.filter(({ name }) => name === destination);
+    .flatMap((config) => config.backups.map((backup) => ({ config, backup })));
+  const [found, other] = backups.filter(({ backup }) => backup.name === destination);
   if (other !== undefined)
     throw unreadable(destination, "refused", "several clusters have this destination; name one with --cluster");
   if (found !== undefined) return found;
-  const advice = suggestion(destination, [...new Set(backups.map(({ name }) => name))]) || "; see clusters[].backups";
+  const advice =
+    suggestion(destination, [...new Set(backups.map(({ backup }) => backup.name))]) || "; see clusters[].backups";
   throw unreadable(destination, "not-found", `there is no such destination${advice}`);
 }
 

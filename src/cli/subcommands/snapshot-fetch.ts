@@ -7,11 +7,13 @@ import { createDirectoryStorage } from "../../backup/destinations/directory-stor
 import { unpack } from "../../backup/snapshot/unpack.ts";
 import { writeVerified } from "../../backup/stored-snapshots.ts";
 import { formatBytes } from "../../lib/bytes.ts";
+import { identifyCluster } from "../../lib/identify-cluster.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import { chooseCluster } from "../choose-cluster.ts";
 import { EXIT, table, type Io } from "../io.ts";
 import type { Cli } from "../options.ts";
 import { createProgressLine } from "../progress-line.ts";
+import { withCluster } from "../snapshot/with-cluster.ts";
 
 export type FetchFlags = {
   readonly cluster?: string;
@@ -20,7 +22,7 @@ export type FetchFlags = {
   readonly json: boolean;
 };
 
-/** Copies the last good snapshot, or the named one, into a new file. Returns 1 if there is none, and calls no Vault. */
+/** Copies the last good snapshot, or the named one, into a new file. Returns 1 if there is none. Vault may be down. */
 export async function snapshotFetch(cli: Cli, settings: ConfigSettings, file: string, flags: FetchFlags) {
   const { io, env, signal } = cli;
   const chosen = chooseCluster(settings, flags.cluster);
@@ -28,8 +30,12 @@ export async function snapshotFetch(cli: Cli, settings: ConfigSettings, file: st
     io.err(`sealwatch snapshot fetch: ${chosen}`);
     return EXIT.badInput;
   }
-  const { name: cluster, clusterId } = chosen;
-  const search = { signal, clusterId, destination: flags.from, name: flags.snapshot, verify: copyTo(file, cli) };
+  const { name: cluster } = chosen;
+  const owner = await withCluster(
+    { config: chosen, store: settings.config.store, env },
+    async (opened) => await identifyCluster(opened, signal),
+  );
+  const search = { signal, owner, destination: flags.from, name: flags.snapshot, verify: copyTo(file, cli) };
   const result = await openLastGood(settings.config, { env })(cluster, search);
   const { found, passedOver, unread } = result;
   for (const text of passedOver) io.err(`passed over: ${text}`);
@@ -40,6 +46,7 @@ export async function snapshotFetch(cli: Cli, settings: ConfigSettings, file: st
     return EXIT.failed;
   }
   if (!flags.json) reportFetched(io, file, found);
+  if (found.caution !== undefined) io.err(`sealwatch: ${found.caution}`);
   if (unread.length > 0 && flags.snapshot === undefined)
     io.err("sealwatch: a newer snapshot may be among what could not be read");
   return EXIT.fine;
@@ -65,19 +72,19 @@ function copyTo(file: string, { io, signal }: Cli): NonNullable<LastGoodSearch["
 
 function whyNone({ passedOver, unread }: LastGood, { snapshot }: FetchFlags): string {
   if (unread.length > 0) return "no intact one is among what could be read; repair what could not, and try again";
-  if (snapshot === undefined) return "there is no intact one; look for a copy elsewhere";
+  if (snapshot === undefined) return "it has no intact one; name a file with --snapshot, or look for a copy elsewhere";
   const why = passedOver.length > 0 ? `${snapshot} cannot be used` : `there is no ${snapshot}`;
   return `${why}; leave out --snapshot to get the last good one`;
 }
 
 function toJson(file: string, { found, passedOver, unread }: LastGood) {
   if (found === undefined) return { fetched: false, passedOver, unread };
-  const { destination, where, key, at, read, metadata } = found;
+  const { destination, where, key, at, read, metadata, caution } = found;
   const { bytes, sha256, index, leases, seal } = read;
   const { product, version, clusterId } = metadata ?? {};
   const time = at === undefined ? undefined : formatIsoTime(at);
   const facts = { time, bytes, sha256, index, leases, seal, product, version, clusterId };
-  return { fetched: true, file, destination, where, key, ...facts, passedOver, unread };
+  return { fetched: true, file, destination, where, key, ...facts, caution, passedOver, unread };
 }
 
 function reportFetched(io: Io, file: string, { where, key, at, read, metadata }: GoodSnapshot): void {

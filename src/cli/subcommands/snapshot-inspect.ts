@@ -5,7 +5,6 @@ import { systemClock, systemTimers } from "../../app/system.ts";
 import { readBackup, type VerifiedBackup } from "../../backup/read-backup.ts";
 import { InvalidSnapshotError, type SnapshotSeal } from "../../backup/read-snapshot.ts";
 import { DEFAULT_CONFIG_FILE } from "../../config/default-file.ts";
-import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { toFailure } from "../../lib/failure.ts";
@@ -44,7 +43,7 @@ async function openSource(cli: Cli, given: string | undefined, flags: InspectFla
   const { from, cluster, config = defaultConfigFile(cli.env) } = flags;
   if (from !== undefined) {
     const { openDestination } = await import("../snapshot/destination-source.ts");
-    return await openDestination(cli, await loadClusters(cli, config, cluster), {
+    return await openDestination(cli, await loadConfig(cli, config, cluster), {
       destination: from,
       cluster,
       file: given,
@@ -60,7 +59,7 @@ async function openSource(cli: Cli, given: string | undefined, flags: InspectFla
   if (!["s3", "gs", "azure"].includes(scheme)) return await openHttp(cli, url);
   const { openBucketUrl } = await import("../snapshot/destination-source.ts");
   const isConfigured = config !== DEFAULT_CONFIG_FILE || flags.config !== undefined || existsSync(config);
-  return openBucketUrl(cli, isConfigured ? await loadClusters(cli, config) : [], url);
+  return openBucketUrl(cli, isConfigured ? (await loadConfig(cli, config)).clusters : [], url);
 }
 
 /** A blob's URL without a shared access signature needs a login, like `azure://ACCOUNT/CONTAINER/BLOB`. */
@@ -78,7 +77,7 @@ async function openHttp({ env, signal }: Cli, written: string): Promise<Snapshot
 }
 
 /** The cluster may be gone, and its token with it: only the destination's own secrets are read, when they are used. */
-async function loadClusters({ io, env }: Cli, file: string, named?: string): Promise<readonly ClusterConfig[]> {
+async function loadConfig({ io, env }: Cli, file: string, named?: string): Promise<ConfigSettings["config"]> {
   let settings: ConfigSettings | undefined;
   await withSettings({ io, env, needsSecrets: false }, file, async (loaded) => {
     settings = loaded;
@@ -87,7 +86,7 @@ async function loadClusters({ io, env }: Cli, file: string, named?: string): Pro
   if (settings === undefined) throw unreadable("the destinations", "refused", `${file} cannot be used; correct it`);
   if (named !== undefined && leftOutClusters(settings).includes(named))
     throw unreadable("the destinations", "refused", whyNoCluster(settings, named));
-  return settings.config.clusters;
+  return settings.config;
 }
 
 async function inspect({ io, signal }: Cli, source: SnapshotSource, json: boolean): Promise<number> {

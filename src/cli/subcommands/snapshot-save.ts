@@ -5,14 +5,13 @@ import { createSnapshotSource } from "../../app/snapshot-source.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import type { BackupStorage } from "../../backup/destination-client.ts";
 import { createDirectoryDestination } from "../../backup/destinations/directory.ts";
-import { writeMetadata } from "../../backup/snapshot-metadata.ts";
-import { manualName } from "../../backup/take/names.ts";
+import { writeMetadata, type SnapshotOrigin } from "../../backup/snapshot-metadata.ts";
+import { jobName, manualName } from "../../backup/take/names.ts";
 import { createStallGuard, STALL_MS } from "../../backup/take/stall-guard.ts";
 import { takeSnapshot, type SnapshotSource, type TakenSnapshot } from "../../backup/take/take-snapshot.ts";
 import type { Take } from "../../config/sections/backup/take.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { formatBytes } from "../../lib/bytes.ts";
-import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import { suggestion } from "../../lib/nearest.ts";
@@ -27,12 +26,15 @@ export type SaveFlags = {
   readonly file: string | undefined;
   readonly cluster?: string | undefined;
   readonly to?: string | undefined;
+  /** A backup job runs the command. */
+  readonly scheduled?: boolean | undefined;
   readonly json: boolean;
 };
 
 type Target = {
   readonly storage: BackupStorage;
-  readonly nameAt: (time: Timestamp) => string;
+  readonly nameOf: (origin: SnapshotOrigin) => string;
+  readonly isOneOff: boolean;
   readonly login: Take | undefined;
 };
 
@@ -64,7 +66,9 @@ function refuse(io: Io, why: string): number {
 }
 
 /** A string says why there is none. */
-function chooseTarget({ name: cluster, backups }: ClusterConfig, { file, to }: SaveFlags, env: Env): Target | string {
+function chooseTarget({ name: cluster, backups }: ClusterConfig, flags: SaveFlags, env: Env): Target | string {
+  const { file, to } = flags;
+  const isOneOff = flags.scheduled !== true;
   const login = backups.find(({ take }) => take?.token !== undefined || take?.auth !== undefined)?.take;
   if (file !== undefined) {
     if (to !== undefined) return "give a file or --to, not both";
@@ -72,7 +76,8 @@ function chooseTarget({ name: cluster, backups }: ClusterConfig, { file, to }: S
     const { dir: directory, base, ext: suffix } = path.parse(path.resolve(file));
     return {
       storage: createDirectoryDestination({ name: file, directory, suffix }).storage,
-      nameAt: () => base,
+      nameOf: () => base,
+      isOneOff,
       login,
     };
   }
@@ -83,7 +88,9 @@ function chooseTarget({ name: cluster, backups }: ClusterConfig, { file, to }: S
   const chosen = storing.find(({ name }) => to === undefined || name === to);
   if (chosen !== undefined) {
     const { storage, suffix, take } = chosen;
-    return { storage, nameAt: (time) => manualName({ cluster, suffix }, time), login: take ?? login };
+    const nameOf = ({ clusterId, takenAt }: SnapshotOrigin): string =>
+      (isOneOff ? manualName : jobName)({ cluster, clusterId, suffix }, takenAt);
+    return { storage, nameOf, isOneOff, login: take ?? login };
   }
   if (to === undefined) return `${cluster} has no destination for snapshots in clusters[].backups; give a file`;
   if (backups.some(({ name }) => name === to)) return `the destination ${to} only reports backups, and stores none`;
@@ -91,15 +98,14 @@ function chooseTarget({ name: cluster, backups }: ClusterConfig, { file, to }: S
   return `${cluster} has no destination "${to}"${suggestion(to, names)}`;
 }
 
-async function save({ io, signal }: Cli, source: SnapshotSource, { storage, nameAt }: Target): Promise<TakenSnapshot> {
+async function save({ io, signal }: Cli, source: SnapshotSource, target: Target): Promise<TakenSnapshot> {
+  const { storage, nameOf, isOneOff } = target;
   const task = `save a snapshot of ${source.cluster} in ${storage.where}`;
   const guard = createStallGuard({ task, limitMs: STALL_MS, timers: systemTimers });
   const progress = createProgressLine(io, systemClock, "saving");
-  const request = { source, storage, clock: systemClock, onBytes: progress.add };
-  const taken = await guard(
-    signal,
-    async (watchdog) => await takeSnapshot({ ...request, nameOf: ({ takenAt }) => nameAt(takenAt) }, watchdog),
-  ).finally(progress.end);
+  const request = { source, storage, nameOf, clock: systemClock, onBytes: progress.add };
+  const saved = await guard(signal, async (watchdog) => await takeSnapshot(request, watchdog)).finally(progress.end);
+  const taken = { ...saved, metadata: { ...saved.metadata, oneOff: isOneOff } };
   await guard(signal, async (watchdog) => {
     watchdog.waitFor(storage.where);
     await writeMetadata(storage, taken.key, taken.metadata, watchdog);

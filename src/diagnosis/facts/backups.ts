@@ -1,5 +1,6 @@
 import type { BackupListing, BackupReport, BrokenBackup } from "../../backup/listing.ts";
 import type { BackupWatch } from "../../backup/watch.ts";
+import { newestScheduled } from "../../lib/backups.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { defineFact } from "./fact.ts";
@@ -17,6 +18,8 @@ export type ListedDestination = {
     | {
         /** When the newest good backup was written; undefined when there is none. */
         readonly newestAt: Timestamp | undefined;
+        /** Set if that backup is a one-off. `at` is when the job wrote its newest good backup, if it has any. */
+        readonly job?: { readonly at: Timestamp | undefined };
         /** Newer objects that are not snapshots, newest first. */
         readonly broken: readonly BrokenBackup[];
         /** A summary of the entries that the listing skipped. */
@@ -57,16 +60,13 @@ export function toListedDestination({ destination, intervalMs, state }: BackupWa
 }
 
 /** The part of a listing that the problems need. */
-export function summarizeListing({
-  newest,
-  brokenSince = [],
-  ignored,
-  report,
-}: BackupListing): ListedDestination["found"] {
+export function summarizeListing(listing: BackupListing): ListedDestination["found"] {
+  const { newest, brokenSince = [], ignored, report } = listing;
   if (report !== undefined)
     return { newestAt: typeof report.lastSuccess === "number" ? report.lastSuccess : undefined, broken: [], report };
   return {
     newestAt: newest?.modifiedMs,
+    ...(newest?.isOneOff && { job: { at: newestScheduled(listing)?.modifiedMs } }),
     broken: brokenSince,
     ...(ignored === undefined ? {} : { ignored: ignored.summary }),
   };

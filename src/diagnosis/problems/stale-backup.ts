@@ -11,7 +11,7 @@ export const staleBackup = defineProblem({
   name: "stale-backup",
   severity: "warning",
   traits: { impact: "maintenance", hasDoctorCheck: true },
-  says: "{cluster} has no recent backup: what was written since the last one is lost when its storage is.",
+  says: "{cluster} has no recent backup from its backup job.",
   helps: "Check the backup job and its last output, then whether sealwatch can list the backup destination.",
   runbook: "stale-backup",
   alert: "VaultBackupStale",
@@ -23,20 +23,34 @@ export const staleBackup = defineProblem({
   },
 });
 
-/** Undefined if the destination has a recent backup, or has not been listed yet. */
+/** Undefined if the job has made a recent backup, or the destination has not been listed yet. */
 export function whyStale({ destination, intervalMs, found }: ListedDestination, at: number): string | undefined {
   if (found === undefined) return undefined;
   if ("why" in found) return `${destination} cannot be listed`;
   const { report } = found;
   const note = report?.trouble?.text ?? found.ignored;
   const besides = note === undefined ? "" : `; ${note}`;
-  if (found.newestAt === undefined) return `${whyNone(destination, report)}${besides}`;
-  // A backup dated in the future would count as the newest until then, and hide that later ones are missing.
-  const age = Math.abs(at - found.newestAt);
-  if (age <= MISSED * intervalMs) return undefined;
-  const when = found.newestAt > at ? "in the future, so a clock is wrong" : "old";
+  const { newestAt, job } = found;
+  if (newestAt === undefined) return `${whyNone(destination, report)}${besides}`;
+  if (isRecent(job === undefined ? newestAt : job.at, intervalMs, at)) return undefined;
+  if (job !== undefined) {
+    const last =
+      job.at === undefined
+        ? whyNone(destination, report)
+        : `the last one at ${destination} is ${describeAge(job.at, at)}`;
+    return `${last}, apart from a one-off snapshot that is ${describeAge(newestAt, at)}${besides}`;
+  }
   const last = report === undefined ? `one at ${destination}` : `success that ${destination} reports`;
-  return `the last ${last} is ${formatDuration(age)} ${when}${besides}`;
+  return `the last ${last} is ${describeAge(newestAt, at)}${besides}`;
+}
+
+/** A backup dated in the future would count as the newest until then, and hide that later ones are missing. */
+export function isRecent(writtenAt: number | undefined, intervalMs: number, now: number): boolean {
+  return writtenAt !== undefined && Math.abs(now - writtenAt) <= MISSED * intervalMs;
+}
+
+function describeAge(writtenAt: number, now: number): string {
+  return `${formatDuration(Math.abs(now - writtenAt))} ${writtenAt > now ? "in the future, so a clock is wrong" : "old"}`;
 }
 
 function whyNone(destination: string, report: BackupReport | undefined): string {

@@ -1,10 +1,12 @@
 import type { BackupListing } from "../../backup/listing.ts";
 import type { BackupState, BackupWatch } from "../../backup/watch.ts";
+import { newestScheduled } from "../../lib/backups.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { isDrillOverdue, describeLastDrill, describeUnfinished, describeVerification } from "./describe-backup.ts";
 import { summarizeListing } from "../facts/backups.ts";
 import { whyBroken } from "../problems/broken-backup.ts";
+import { isRecent } from "../problems/stale-backup.ts";
 
 export type BackupFacts = {
   readonly cluster: string;
@@ -14,7 +16,10 @@ export type BackupFacts = {
   readonly at: Timestamp | undefined;
   /** `bytes` is absent if the destination only reports a successful backup. */
   readonly newest: { readonly at: Timestamp; readonly bytes?: number } | undefined;
+  /** Set if `newest` is a one-off. `at` is when the backup job wrote its newest backup, if it has any. */
+  readonly job?: { readonly at: Timestamp | undefined };
   readonly maxAgeMs: number | undefined;
+  /** Of the backup job: a one-off snapshot does not make it `fresh`. */
   readonly state: "fresh" | "stale" | "missing" | "unknown";
   /** Why the state is `unknown`, or why the newest backup is unverified. */
   readonly why: string | undefined;
@@ -54,7 +59,7 @@ export function backupFacts(watch: BackupWatch, context: BackupContext): BackupF
     at: listedAt,
     newest: listing && newestIn(listing),
     maxAgeMs,
-    state: backupState(state, maxAgeMs, context.now),
+    state: backupState(state, intervalMs, context.now),
     why: whyUnknown(state) ?? (isVerified ? undefined : description),
     verified: isVerified ? description : undefined,
     broken: listing && brokenIn(listing, watch, context.now),
@@ -63,8 +68,10 @@ export function backupFacts(watch: BackupWatch, context: BackupContext): BackupF
   };
 }
 
-function listingExtras({ ignored, report }: BackupListing): Pick<BackupFacts, "ignored" | "report"> {
+function listingExtras(listing: BackupListing): Pick<BackupFacts, "job" | "ignored" | "report"> {
+  const { newest, ignored, report } = listing;
   return {
+    ...(newest?.isOneOff && { job: { at: newestScheduled(listing)?.modifiedMs } }),
     ...(ignored && { ignored: ignored.summary }),
     ...(report && { report: { trouble: report.trouble?.text } }),
   };
@@ -96,12 +103,12 @@ function newestIn({ newest, report }: BackupListing): BackupFacts["newest"] {
 }
 
 /** If the listing failed, the state is unknown, however good the previous listing was. */
-function backupState({ listing }: BackupState, maxAgeMs: number, now: Timestamp): BackupFacts["state"] {
+function backupState({ listing }: BackupState, intervalMs: number, now: Timestamp): BackupFacts["state"] {
   if (listing === undefined || listing.report?.lastSuccess === "unknown") return "unknown";
   const newest = newestIn(listing);
   if (newest === undefined) return "missing";
-  // A backup dated in the future is stale too: it would hide that no new ones arrive.
-  return Math.abs(now - newest.at) > maxAgeMs ? "stale" : "fresh";
+  const { job = newest } = listingExtras(listing);
+  return isRecent(job.at, intervalMs, now) ? "fresh" : "stale";
 }
 
 function whyUnknown({ listing, failure, durationMs }: BackupState): string | undefined {

@@ -1,5 +1,6 @@
 import type { BackupListing, BackupReport, UnverifiedReason, Ignored } from "../../backup/listing.ts";
 import type { BackupWatch } from "../../backup/watch.ts";
+import { newestScheduled } from "../../lib/backups.ts";
 import { DRILL_FAMILIES, drillFamilies } from "../backup/restore-drills.ts";
 import { VERIFICATION_FAMILIES, verificationFamilies } from "../backup/verification.ts";
 import {
@@ -36,6 +37,10 @@ const found = (
     if (listing === undefined) return undefined;
     return listing.report === undefined ? read(listing) : readReport?.(listing.report);
   });
+
+function lastSuccessSeconds({ lastSuccess }: BackupReport): number | undefined {
+  return lastSuccess === "unknown" ? undefined : inSeconds(lastSuccess === "never" ? 0 : lastSuccess);
+}
 
 const MEASURES: readonly Measure[] = [
   measure(
@@ -81,11 +86,20 @@ const MEASURES: readonly Measure[] = [
   found(
     gauge(
       "sealwatch_backup_last_object_timestamp_seconds",
-      "When the newest finished backup was written, as a Unix time; 0 when there is none at all. No sample while the destination cannot be listed, nor before its first listing has ended. For a `cronJob` or `snapshotAuto` it is the last reported success, with no sample while that is unknown; these have no sample of any size or count.",
+      "When the newest finished backup was written, as a Unix time; 0 when there is none at all. A restore loses what came later. One-off snapshots count, and those of other clusters do not. No sample while the destination cannot be listed, nor before its first listing has ended. For a `cronJob` or `snapshotAuto` it is the last reported success, with no sample while that is unknown; these have no sample of any size or count.",
       LABELS,
     ),
     ({ newest }) => (newest?.modifiedMs ?? 0) / 1000,
-    ({ lastSuccess }) => (lastSuccess === "unknown" ? undefined : inSeconds(lastSuccess === "never" ? 0 : lastSuccess)),
+    lastSuccessSeconds,
+  ),
+  found(
+    gauge(
+      "sealwatch_backup_last_scheduled_timestamp_seconds",
+      "When the backup job wrote its newest finished backup, as a Unix time; 0 when it has none. It is `sealwatch_backup_last_object_timestamp_seconds` without the one-off snapshots of people and runs, so it shows whether the job still works.",
+      LABELS,
+    ),
+    (listing) => (newestScheduled(listing)?.modifiedMs ?? 0) / 1000,
+    lastSuccessSeconds,
   ),
   found(
     gauge(
@@ -130,7 +144,7 @@ const MEASURES: readonly Measure[] = [
   found(
     gauge(
       "sealwatch_backup_latest_pointer_current",
-      "1 if the link or copy called `latest` stands for the newest finished backup, 0 if for an older one or none. No sample when there is no such name.",
+      "1 if the link or copy called `latest` stands for the newest finished backup or the job's newest, 0 if for an older one or none. No sample when there is no such name.",
       LABELS,
     ),
     ({ pointerCurrent }) => (pointerCurrent === undefined ? undefined : Number(pointerCurrent)),
@@ -139,7 +153,7 @@ const MEASURES: readonly Measure[] = [
 
 const IGNORED = gauge(
   "sealwatch_backup_ignored_objects",
-  "Entries of the destination that are not taken for backups, by reason: suffix (the name has another ending), folder (the folders of a directory are not searched), link (a symbolic link other than `latest`). No sample while the destination cannot be listed.",
+  "Entries of the destination that are not taken for backups, by reason: suffix (the name has another ending), folder (the folders of a directory are not searched), link (a symbolic link other than `latest`), cluster (a snapshot with another cluster's id). No sample while the destination cannot be listed.",
   [...LABELS, "reason"],
 );
 
@@ -155,7 +169,7 @@ const REPORTED_ERROR = gauge(
   [...LABELS, "reason"],
 );
 
-const NONE_IGNORED: Ignored["counts"] = { suffix: 0, folder: 0, link: 0 };
+const NONE_IGNORED: Ignored["counts"] = { suffix: 0, folder: 0, link: 0, cluster: 0 };
 
 /**
  * Backups are measured where they are stored, not where they are sent from. A scrape only reads what the watches saw

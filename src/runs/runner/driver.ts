@@ -277,6 +277,7 @@ class DriverState {
       signal,
       services: guardServices(services, authorizeCall),
       progress: progress.report,
+      isScheduled: run.origin.surface === "schedule",
     };
     const command = await executeEffect(effect, { ...this.#deps, run, authorizeCall, context });
     cancel();

@@ -1,4 +1,5 @@
 import type { BackupFacts } from "../../diagnosis/views/backup-view.ts";
+import { describeJob } from "../../lib/backups.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { context, textContent, type Content } from "../render/content.ts";
@@ -12,6 +13,7 @@ const SIGNS: Readonly<Record<BackupFacts["state"], string>> = {
   fresh: ":large_green_circle: fresh",
 };
 const FRESH_BUT_FAILING = ":warning: fresh so far";
+const JOB_OVERDUE = ":red_circle: *job overdue*";
 const BUDGET = 7000;
 
 export const backup: Subcommand = {
@@ -51,14 +53,20 @@ function render(found: readonly BackupFacts[], { without, now, page }: RenderOpt
 
 function backupLine(facts: BackupFacts, now: Timestamp): string {
   const { cluster, name, newest, maxAgeMs, state, why, verified, broken, ignored, report, at } = facts;
-  const sign = state === "fresh" && isBackupJobFailing(facts) ? FRESH_BUT_FAILING : SIGNS[state];
-  const what = `${sign}  ${code(cluster, 80)} ${code(name, 80)}`;
+  const what = `${signOf(facts)}  ${code(cluster, 80)} ${code(name, 80)}`;
   const size = newest?.bytes === undefined ? "only reported, no file was seen" : formatSize(newest.bytes);
   const found = newest === undefined ? "" : `: ${formatAge(now - newest.at)} (${time(newest.at)}), ${size}`;
+  const job = facts.job && describeJob(facts.job.at, (madeAt) => `${formatDuration(Math.max(0, now - madeAt))} ago`);
   const limit = maxAgeMs === undefined || state === "fresh" ? "" : `; at most ${formatDuration(maxAgeMs)} is allowed`;
   const checkedAgo = at === undefined ? "" : `; checked ${formatDuration(now - at)} ago`;
   const notes = [why, verified, broken?.text, report?.trouble ?? ignored].map((note) => note && `; ${line(note, 400)}`);
-  return `${what}${found}${limit}${notes.join("")}${checkedAgo}${drillLine(facts)}`;
+  return `${what}${found}${job === undefined ? "" : `; ${job}`}${limit}${notes.join("")}${checkedAgo}${drillLine(facts)}`;
+}
+
+function signOf(facts: BackupFacts): string {
+  const { state, job } = facts;
+  if (state === "stale" && job !== undefined) return JOB_OVERDUE;
+  return state === "fresh" && isBackupJobFailing(facts) ? FRESH_BUT_FAILING : SIGNS[state];
 }
 
 function drillLine({ drill }: BackupFacts): string {

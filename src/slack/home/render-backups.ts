@@ -30,11 +30,15 @@ function describeAgeLimit(state: BackupFacts["state"], maxAgeMs: number | undefi
   return state === "stale" && maxAgeMs !== undefined ? `, older than the allowed ${formatDuration(maxAgeMs)}` : "";
 }
 
-function describeBackup({ state, newest, maxAgeMs, why, broken, ignored }: BackupFacts): string {
+function describeBackup({ state, newest, job, maxAgeMs, why, broken, ignored }: BackupFacts): string {
   if (state === "unknown") return why === undefined ? "not checked yet" : `cannot be read: ${line(why, 200)}`;
   const notes = [broken?.isUnfinished === false ? broken.text : undefined, state === "fresh" ? undefined : ignored];
   const besides = notes.map((note) => note && `; ${line(note, 400)}`).join("");
   if (newest === undefined) return `there is none${besides}`;
+  if (state === "stale" && job !== undefined) {
+    const last = job.at === undefined ? "has made no backup" : `made its last backup at ${time(job.at)}`;
+    return `the backup job ${last}; the newest one-off snapshot is from ${time(newest.at)}${besides}`;
+  }
   return `the newest is from ${time(newest.at)}${describeAgeLimit(state, maxAgeMs)}${besides}`;
 }
 

@@ -1,5 +1,6 @@
 import type { BackupFacts } from "../../diagnosis/views/backup-view.ts";
 import { VITAL_STEP_MS, type Vital } from "../../exporter/vitals.ts";
+import { describeJob } from "../../lib/backups.ts";
 import { scaleOf, formatScaled } from "../../lib/chart.ts";
 import type { TimedChart } from "../../lib/chart/fit-chart.ts";
 import type { Timestamp } from "../../lib/clock.ts";
@@ -59,7 +60,7 @@ export function backupAge(backups: readonly BackupFacts[], now: Timestamp): Html
   if (worst === undefined) return html`<span class="value idle">not watched</span>`;
   const [tone, label] = backupState(worst);
   if (tone === "idle") return html`<span class="value idle">unknown</span>`;
-  const age = worst.newest === undefined ? label : roughTime(worst.newest.at, now);
+  const age = worst.newest === undefined || isJobOverdue(worst) ? label : roughTime(worst.newest.at, now);
   return tone === "ok" ? age : html`<span class="value icon ${tone}" title="${label}">${age}</span>`;
 }
 
@@ -86,7 +87,14 @@ const STATES = {
   unknown: ["idle", "not known"],
 } as const;
 
-function backupState({ state, report, broken }: BackupFacts): readonly [tone: string, label: string] {
+/** The newest backup is a one-off, so its age would not explain the alarm. */
+function isJobOverdue({ state, job }: BackupFacts): boolean {
+  return state === "stale" && job !== undefined;
+}
+
+function backupState(backup: BackupFacts): readonly [tone: string, label: string] {
+  const { state, report, broken } = backup;
+  if (isJobOverdue(backup)) return ["bad", "job overdue"];
   const isJobFailing = report?.trouble !== undefined || broken?.isUnfinished === false;
   return state === "fresh" && isJobFailing ? ["warn", "fresh so far"] : STATES[state];
 }
@@ -94,7 +102,9 @@ function backupState({ state, report, broken }: BackupFacts): readonly [tone: st
 function backupRow(backup: BackupFacts, { now, mayRead }: Reader): Html {
   const { name, newest, why, verified, broken, drill, report } = backup;
   const [tone, label] = backupState(backup);
-  const notes = [why, verified, broken?.text, report?.trouble].filter((note) => note !== undefined);
+  const job = backup.job && describeJob(backup.job.at, (at) => formatRelativeTime(at, now));
+  const ignored = backup.state === "fresh" ? undefined : backup.ignored;
+  const notes = [why, verified, job, broken?.text, report?.trouble, ignored].filter((note) => note !== undefined);
   return html`<li><div class="row"><b>${name}</b><span class="chip ${tone}">${label}</span>${drill?.isTrouble === true && html`<span class="chip warn">drill</span>`}
       <span class="grow soft">${newest !== undefined && `newest ${formatRelativeTime(newest.at, now)}`}</span></div>
     ${mayRead && [...notes, ...(drill === undefined ? [] : [drill.text])].map((note) => html`<div class="soft">${inline(note)}</div>`)}</li>`;

@@ -84,6 +84,29 @@ describe("vault.snapshot-save", () => {
     expect(left).toBe(true);
   });
 
+  it.each([true, false])(
+    "marks the snapshot as a one-off unless a schedule started the run: %s",
+    async (isScheduled) => {
+      const [marks, fake] = [[] as unknown[], well()];
+      const body = async function* (): AsyncGenerator<Uint8Array> {};
+      const active = {
+        ...fake.cluster.node("vault-1"),
+        streamRaftSnapshot: async () => ({ headers: {}, body: body() }),
+      };
+      const save: SnapshotTarget["save"] = async (_cluster, _name, _content, { origin }) => {
+        marks.push(origin?.oneOff);
+        return STORED;
+      };
+      const context = {
+        ...contextOf({ ...fake, cluster: { ...fake.cluster, activeNode: async () => active } }),
+        isScheduled,
+        services: { snapshots: { describe: () => "/far", find: async () => undefined, save } },
+      };
+      await snapshotSave.perform(context, { name: "weekly.snap" });
+      expect(marks).toEqual([!isScheduled]);
+    },
+  );
+
   it("says how much is saved and how fast, and gives the target the snapshot's origin", async () => {
     const [reported, fake] = [[] as string[], well()];
     let now = 0;

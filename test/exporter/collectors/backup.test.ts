@@ -19,6 +19,7 @@ sealwatch_backup_listing_timestamp_seconds{vault_cluster="prod",destination="nfs
 sealwatch_backup_listing_duration_seconds{vault_cluster="prod",destination="nfs"} 0.25
 sealwatch_backup_listing_failures_total{vault_cluster="prod",destination="nfs"} 0
 sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="nfs"} ${NOW / 1000 - 60}
+sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="nfs"} ${NOW / 1000 - 60}
 sealwatch_backup_oldest_object_timestamp_seconds{vault_cluster="prod",destination="nfs"} ${NOW / 1000 - 120}
 sealwatch_backup_last_object_size_bytes{vault_cluster="prod",destination="nfs"} 2048
 sealwatch_backup_last_object_size_change_bytes{vault_cluster="prod",destination="nfs"} -1024
@@ -28,6 +29,7 @@ sealwatch_backup_latest_pointer_current{vault_cluster="prod",destination="nfs"} 
 sealwatch_backup_ignored_objects{vault_cluster="prod",destination="nfs",reason="suffix"} 3
 sealwatch_backup_ignored_objects{vault_cluster="prod",destination="nfs",reason="folder"} 1
 sealwatch_backup_ignored_objects{vault_cluster="prod",destination="nfs",reason="link"} 0
+sealwatch_backup_ignored_objects{vault_cluster="prod",destination="nfs",reason="cluster"} 0
 sealwatch_backup_last_object_unverified{vault_cluster="prod",destination="nfs",reason="unreadable"} 0
 sealwatch_backup_last_object_unverified{vault_cluster="prod",destination="nfs",reason="unknown-format"} 0
 sealwatch_backup_last_object_unverified{vault_cluster="prod",destination="nfs",reason="budget"} 0`,
@@ -66,8 +68,10 @@ sealwatch_backup_last_object_unverified{vault_cluster="prod",destination="nfs",r
       const samples = await samplesOf(cluster, createBackupCollector([watch]));
 
       expect(samples.split("\n").filter((line) => !/_listing_|_interval_/u.test(line))).toEqual([
-        ...time.map(
-          (at) => `sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="job"} ${at}`,
+        ...["object", "scheduled"].flatMap((kind) =>
+          time.map(
+            (at) => `sealwatch_backup_last_${kind}_timestamp_seconds{vault_cluster="prod",destination="job"} ${at}`,
+          ),
         ),
         `sealwatch_backup_reported_trouble{vault_cluster="prod",destination="job",reason="failed"} 1`,
         `sealwatch_backup_reported_trouble{vault_cluster="prod",destination="job",reason="suspended"} 0`,

@@ -83,6 +83,17 @@ describe("an instance that carries runs", () => {
     expect(fixture.time.pending()).toBe(0);
   });
 
+  it.each(["cli", "schedule"] as const)("tells an action whether its run is scheduled: %s", async (surface) => {
+    const [fixture, seen] = [createRunnerFixture(), [] as unknown[]];
+    fixture.outside.perform = async (_signal, _progress, isScheduled) => {
+      seen.push(isScheduled);
+      return {};
+    };
+    const first = await fixture.begun();
+    await approved(first, await started(first, surface));
+    expect(seen).toEqual([surface === "schedule"]);
+  });
+
   it("cancels a call that takes longer than 30 s, and probes for its effect instead of calling again", async () => {
     const fixture = createRunnerFixture();
     fixture.outside.perform = hanging;

@@ -33,7 +33,11 @@ export const carol: Actor = { id: "carol", name: "carol", role: "approver", grou
 export type ExternalSystem = {
   read: (signal: AbortSignal) => Promise<{ readonly known: boolean }>;
   preconditions: () => Promise<readonly Precondition[]>;
-  perform: (signal: AbortSignal, progress?: (text: string) => void) => Promise<Record<string, never>>;
+  perform: (
+    signal: AbortSignal,
+    progress?: (text: string) => void,
+    isScheduled?: boolean,
+  ) => Promise<Record<string, never>>;
   isInterruptible?: boolean;
   probe: () => Promise<Probe>;
 };
@@ -90,9 +94,9 @@ export function registriesOf(outside: ExternalSystem, note: (what: string) => vo
       note("preconditions");
       return await outside.preconditions();
     },
-    perform: async ({ signal, progress }) => {
+    perform: async ({ signal, progress, isScheduled }) => {
       note("perform");
-      return await outside.perform(signal, progress);
+      return await outside.perform(signal, progress, isScheduled);
     },
     probe: async () => {
       note("probe");
@@ -200,12 +204,12 @@ function recordingLogger(logged: string[]): Logger {
 }
 
 /** Starts the runbook as alice; gives the run's id once everything that needs no time has happened. */
-export async function started({ service }: Instance): Promise<string> {
+export async function started({ service }: Instance, surface: "cli" | "schedule" = "cli"): Promise<string> {
   const response = await service.start({
     runbook: "lost-peer",
     inputs: { cluster: "prod" },
     by: alice,
-    origin: { surface: "cli" },
+    origin: { surface },
   });
   if (!response.ok) throw new Error(response.why);
   await settled();

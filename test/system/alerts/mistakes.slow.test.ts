@@ -165,7 +165,7 @@ const MISTAKES = [
     name: "silence when the time is missing",
     subject: "backup",
     from: "max by (vault_cluster, destination) (sealwatch_backup_interval_seconds)\n            unless on (vault_cluster, destination) (",
-    to: "max by (vault_cluster, destination) (sealwatch_backup_interval_seconds and sealwatch_backup_last_object_timestamp_seconds)\n            unless on (vault_cluster, destination) (",
+    to: "max by (vault_cluster, destination) (sealwatch_backup_interval_seconds and sealwatch_backup_last_scheduled_timestamp_seconds)\n            unless on (vault_cluster, destination) (",
   },
   { name: "a hiccup as an incident", subject: "backup", from: "for: 15m", to: "for: 0m" },
   {

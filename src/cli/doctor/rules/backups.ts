@@ -105,9 +105,11 @@ function describeFresh(name: string, { objects, newest }: BackupListing, at: Tim
   return `${name} has ${objects} backup${objects === 1 ? "" : "s"}, the last one is ${age} old`;
 }
 
-function adviceOn({ ignored }: BackupListing): string {
-  if (ignored === undefined) return staleBackup.helps;
-  const { suffix, folder, link } = ignored.counts;
+function adviceOn({ ignored, newest }: BackupListing): string {
+  if (newest?.isOneOff === true)
+    return `${staleBackup.helps} If the job runs \`sealwatch snapshot save\`, add --scheduled to that command.`;
+  const { suffix = 0, folder = 0, link = 0 } = ignored?.counts ?? {};
+  if (suffix + folder + link === 0) return staleBackup.helps;
   const cures = [
     ...(suffix > 0 ? ["set clusters[].backups[].suffix to their ending"] : []),
     ...(folder + link > 0 ? ["have the job write its files directly into the directory"] : []),

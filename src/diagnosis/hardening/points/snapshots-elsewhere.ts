@@ -5,7 +5,7 @@ import { otherStorage } from "../other-storage.ts";
 import { bad, good, notApplicable, unknown } from "../point.ts";
 import type { Assessment, Destination, Evidence, HardeningPoint, FixStep } from "../point.ts";
 
-/** A bucket has a backup that is recent by the measure of VaultBackupStale. */
+/** A bucket has a backup that is recent by the measure of VaultBackupStale. A one-off snapshot counts here. */
 export const snapshotsElsewhere: HardeningPoint = {
   name: "snapshots-elsewhere",
   evaluate: (evidence) => {
@@ -26,7 +26,8 @@ function evaluateDestination(target: Destination, now: number): Assessment {
   const { destination, kind, found } = target;
   if (found === undefined) return unknown(`${destination} was not listed yet`);
   if ("why" in found) return unknown(`${destination}: ${found.why}`);
-  const stale = whyStale(target, now);
+  const { job: _job, ...anySnapshot } = found;
+  const stale = whyStale({ ...target, found: anySnapshot }, now);
   if (stale !== undefined) return found.report?.lastSuccess === "unknown" ? unknown(stale) : bad(stale, []);
   const age = formatDuration(Math.max(0, now - (found.newestAt ?? now)));
   if (kind === "bucket") return good(`the bucket of ${destination} has a backup that is ${age} old`);

@@ -89,6 +89,7 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
       cluster: "prod",
       clusterId,
       node: "vault-0",
+      address: expect.stringMatching(/^http:/u),
       product,
       version,
       seal: { type: "shamir", shares: 3, threshold: 2 },

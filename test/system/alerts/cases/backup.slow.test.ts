@@ -33,6 +33,16 @@ const TEST_CASES: readonly AlertTestCase[] = [
     },
   },
   {
+    alert: "VaultBackupStale",
+    how: "The job's backups are dated three days back, and an upgrade has just saved its snapshot beside them",
+    provoke: async ({ cluster, backups }) => {
+      await saveSnapshot(cluster, join(backups, "before-upgrade-2026-03-01-093000.snap"));
+      for (const name of await readdir(backups))
+        if (!name.startsWith("before-upgrade")) await backdate(join(backups, name), 72);
+      return async () => await saveSnapshot(cluster, join(backups, "repaired-job.snap"));
+    },
+  },
+  {
     alert: "VaultBackupShrunk",
     how: "Most of the cluster's data is deleted between two snapshots",
     provoke: async ({ cluster, backups }) => {

@@ -5,12 +5,12 @@ export const examples: readonly Example[] = [
     alert: "VaultBackupStale",
     well: {
       'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="disk"}': 3600,
-      'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="disk"}': { fromNow: -1800 },
+      'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="disk"}': { fromNow: -1800 },
     },
     ill: {
-      'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="disk"}': { fromNow: -7300 },
+      'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="disk"}': { fromNow: -7300 },
     },
-    firesWithout: ["sealwatch_backup_last_object_timestamp_seconds"],
+    firesWithout: ["sealwatch_backup_last_scheduled_timestamp_seconds"],
   },
   {
     alert: "VaultBackupMissing",
@@ -48,11 +48,11 @@ export const examples: readonly Example[] = [
     well: {
       'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="disk"}': 3600,
       'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="s3"}': 3600,
-      'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="disk"}': { fromNow: -1800 },
-      'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="s3"}': { fromNow: -1500 },
+      'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="disk"}': { fromNow: -1800 },
+      'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="s3"}': { fromNow: -1500 },
     },
     ill: {
-      'sealwatch_backup_last_object_timestamp_seconds{vault_cluster="prod",destination="s3"}': { fromNow: -5100 },
+      'sealwatch_backup_last_scheduled_timestamp_seconds{vault_cluster="prod",destination="s3"}': { fromNow: -5100 },
     },
   },
   {
