@@ -3,7 +3,7 @@ import { findDecidingRules, matches, otherSlash } from "./match-rules.ts";
 import { possibleSpellings, possibleSudo, type MountedPath } from "./mount-traits.ts";
 import { findNearestRule } from "./nearest-rule.ts";
 import { mergeCapabilities } from "./parse-policy.ts";
-import { quote, quoteRule } from "./quote-policy.ts";
+import { quote, quotePolicy, quoteRule } from "./quote-policy.ts";
 import { possibleReleases, type Server } from "./releases.ts";
 import type { Rule } from "./rules.ts";
 import { mayMatch } from "./templates.ts";
@@ -46,7 +46,9 @@ export function evaluateRequest(rules: readonly Rule[], request: AclRequest): Ac
   const readings = readingsOf(rules, request);
   const open = findOpenRule(rules, [...new Set(readings.map(({ path }) => path))]);
   if (open !== undefined) {
-    const doubt = `The value of ${quote(open.unknown ?? "")} is not known, so it is unknown whether ${quoteRule(open)} decides.`;
+    const doubt = open.isTooMany
+      ? `sealwatch does not evaluate ${quotePolicy(open.policy)}, because its rules for this path are too many or too long.`
+      : `The value of ${quote(open.unknown ?? "")} is not known, so it is unknown whether ${quoteRule(open)} decides.`;
     return { verdict: "unknown", rule: open, facts: [doubt] };
   }
   const results = readings.map((reading) => ({ ...reading, decision: evaluateReading(reading, request, rules) }));

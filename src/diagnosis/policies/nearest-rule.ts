@@ -1,4 +1,4 @@
-import { findSegmentDifference, isSlip, MAX_SEGMENTS, type SegmentDifference } from "./near-path.ts";
+import { findSegmentDifference, isSlip, type SegmentDifference } from "./near-path.ts";
 import { quote, quoteRule } from "./quote-policy.ts";
 import type { Rule } from "./rules.ts";
 import { mayMatch } from "./templates.ts";
@@ -10,13 +10,10 @@ export type NearestRule = {
   readonly isOfIdentity?: boolean;
 };
 
-/** Comparing a rule with a path is costly, so only this many are compared. */
-const MAX_COMPARED = 100;
-
 /** The rule that was probably meant for a path that no rule matches, and why that rule does not match. */
-export function findNearestRule(all: readonly Rule[], path: string, hasEntity: boolean): NearestRule | undefined {
+export function findNearestRule(rules: readonly Rule[], path: string, hasEntity: boolean): NearestRule | undefined {
   const spellings = path.endsWith("/") ? [path, path.slice(0, -1)] : [path];
-  const meant = all.find(
+  const meant = rules.find(
     (rule) =>
       (!rule.applies || rule.path.includes("{{")) &&
       spellings.some((each) => mayMatch(rule.policy.namespace + rule.path, each, { inOneSegment: true })),
@@ -27,7 +24,6 @@ export function findNearestRule(all: readonly Rule[], path: string, hasEntity: b
       says: `The rule ${quoteRule(meant)} ${whyNot(meant, hasEntity)}.`,
       isOfIdentity: meant.path.includes("{{"),
     };
-  const rules = all.length > MAX_COMPARED ? mostAlike(all, path) : all;
   const [nearest] = rules
     .flatMap((rule) => {
       const difference = findSegmentDifference(rule.pattern, path);
@@ -41,18 +37,6 @@ export function findNearestRule(all: readonly Rule[], path: string, hasEntity: b
     .filter((each) => each.policy.name !== "default" && sharedSegments(each.pattern, path) > 0)
     .toSorted((left, right) => sharedSegments(right.pattern, path) - sharedSegments(left.pattern, path));
   return rule && { rule, says: `The nearest is ${quoteRule(rule)}.` };
-}
-
-/** The rules that have most of the path's segments. */
-function mostAlike(rules: readonly Rule[], path: string): readonly Rule[] {
-  const given = new Set([...path.split("/"), "+", "*"]);
-  const scoreOf = (pattern: string): number =>
-    pattern.split("/", MAX_SEGMENTS).reduce((sum, segment) => sum + (given.has(segment) ? 1 : -1), 0);
-  return rules
-    .map((rule) => ({ rule, score: scoreOf(rule.pattern) }))
-    .toSorted((left, right) => right.score - left.score)
-    .slice(0, MAX_COMPARED)
-    .map(({ rule }) => rule);
 }
 
 function whyNot({ missing, applies }: Rule, hasEntity: boolean): string {

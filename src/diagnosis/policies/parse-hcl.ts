@@ -19,11 +19,13 @@ const SKIPPED = String.raw`[\s,=:]+|(?:#|//)[^\n]*|/\*.*?\*/`;
 const HEREDOC = String.raw`<<-?(?<end>\w+)\r?\n(?:.*?\n)??[ \t]*\k<end>(?=\r?\n|$)`;
 const TOKEN = new RegExp(String.raw`${SKIPPED}|(?<token>${HEREDOC}|"(?:[^"\\\n]|\\.)*"|[\w.+-]+|[{}[\]])`, "gsuy");
 
+/** Values are read recursively, so a text that nests deeper is refused. */
+const MAX_DEPTH = 32;
+
 /** Undefined if the text is neither HCL nor JSON. */
 export function parseHcl(source: string): readonly Entry[] | undefined {
-  const matches = [...source.matchAll(TOKEN)];
-  if (matches.reduce((length, [text]) => length + text.length, 0) < source.length) return undefined;
-  const tokens = matches.flatMap(({ groups }) => groups?.["token"] ?? []);
+  const tokens = tokensOf(source);
+  if (tokens === undefined) return undefined;
   const ahead = (tokens[0] === "{" ? tokens : ["{", ...tokens, "}"]).toReversed();
   try {
     const whole = takeValue(ahead);
@@ -31,6 +33,19 @@ export function parseHcl(source: string): readonly Entry[] | undefined {
   } catch {
     return undefined;
   }
+}
+
+function tokensOf(source: string): readonly string[] | undefined {
+  const tokens: string[] = [];
+  let [length, depth] = [0, 0];
+  for (const match of source.matchAll(TOKEN)) {
+    const token = match.groups?.["token"];
+    length += match[0].length;
+    depth += Number(token === "{" || token === "[") - Number(token === "}" || token === "]");
+    if (depth > MAX_DEPTH) return undefined;
+    if (token !== undefined) tokens.push(token);
+  }
+  return length < source.length ? undefined : tokens;
 }
 
 /** `ahead` has the next token at its end. Throws at a token that does not belong there. */

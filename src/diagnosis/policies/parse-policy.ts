@@ -28,6 +28,11 @@ const OLD_STYLE = new Map([
 
 const NO_LIMITS: ReadonlySet<string> = new Set(["capabilities", "policy", "comment"]);
 
+/** A large policy has thousands of stanzas, so those without parameters share one map. */
+const NO_PARAMETERS: Stanza["allowedParameters"] = new Map();
+
+export const EMPTY_STANZA: Stanza = toStanza(["", { entries: [] }]);
+
 /** Reads an ACL policy in HCL or JSON; undefined if it is neither. */
 export function parsePolicy(source: string): ParsedPolicy | undefined {
   const blocks = parseHcl(source)
@@ -43,11 +48,13 @@ function toStanza([path, block]: Entry): Stanza {
   const valuesOf = (wanted: string) => settings.filter(([key]) => key === wanted).map(([, value]) => value);
   const texts = (key: string): readonly string[] => valuesOf(key).flatMap(textsOf);
   const parameters = (key: string): Stanza["allowedParameters"] =>
-    new Map(
-      valuesOf(key)
-        .flatMap(entriesOf)
-        .map(([name, values]) => [name.toLowerCase(), textsOf(values)]),
-    );
+    valuesOf(key).length === 0
+      ? NO_PARAMETERS
+      : new Map(
+          valuesOf(key)
+            .flatMap(entriesOf)
+            .map(([name, values]) => [name.toLowerCase(), textsOf(values)]),
+        );
   return {
     path: path.replace(/^\//u, ""),
     capabilities: [...texts("capabilities"), ...texts("policy").flatMap((level) => OLD_STYLE.get(level) ?? [])],

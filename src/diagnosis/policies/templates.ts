@@ -38,18 +38,24 @@ function replaceTemplates(text: string, replace: (inner: string) => string): str
 
 const ANY = "\0";
 
+/** The texts before, between and after a pattern's wildcards and templates. */
+export function literalsOf(pattern: string): readonly string[] {
+  const isPrefix = pattern.endsWith("*");
+  const segments = replaceTemplates(isPrefix ? pattern.slice(0, -1) : pattern, () => ANY).split("/");
+  return (segments.map((segment) => (segment === "+" ? ANY : segment)).join("/") + (isPrefix ? ANY : "")).split(ANY);
+}
+
 /**
  * Whether the pattern can match for some values of its unfilled templates. A value may span several segments, as the
  * name of a Kubernetes service account does, unless `inOneSegment` is set.
  */
 export function mayMatch(pattern: string, path: string, { inOneSegment = false } = {}): boolean {
-  const isPrefix = pattern.endsWith("*");
-  const segments = replaceTemplates(isPrefix ? pattern.slice(0, -1) : pattern, () => ANY).split("/");
-  if (inOneSegment && !isPrefix && segments.length !== path.split("/").length) return false;
-  const open = segments.map((segment) => (segment === "+" ? ANY : segment)).join("/") + (isPrefix ? ANY : "");
-  const [first = "", ...pieces] = open.split(ANY);
+  const isBounded = inOneSegment && !pattern.endsWith("*");
+  if (isBounded && replaceTemplates(pattern, () => ANY).split("/").length !== path.split("/").length) return false;
+  const [first = "", ...pieces] = literalsOf(pattern);
   const last = pieces.pop();
-  if (last === undefined || !path.startsWith(first)) return path === open;
+  if (last === undefined) return path === first;
+  if (!path.startsWith(first)) return false;
   let position = first.length;
   for (const piece of pieces) {
     const found = path.indexOf(piece, position);

@@ -40,7 +40,7 @@ export function explainDenial(denial: Denial, context: PolicyContext): DenialAcc
   const policies = readings.flatMap(({ value }) => value ?? []);
   const missing = readings.filter(({ why }) => why === "not-found").map(({ name }) => name);
   const request = { ...denial, product: context.product, version: context.version, hasEntity: denial.entity !== "" };
-  const rules = rulesOf(policies, identityFor(policies, denial.entity, home, context), context.now);
+  const rules = rulesOf(policies, identityFor(policies, denial.entity, home, context), context.now, full);
   const decision = evaluateRequest(rules, request);
   const { verdict } = decision;
   const proposal = ["no-rule", "template", "lacks"].includes(verdict) ? proposeStanza(rules, request, home) : undefined;

@@ -103,7 +103,12 @@ function isHarmless(grant: Grant, { policies: names }: PolicyHolder, { entity }:
   const { proposal, request, namespace } = grant;
   const policies = readPolicies(names, namespace, context);
   if (policies === undefined) return false;
-  const rules = rulesOf(policies, identityFor(policies, entity, namespace, context), context.now);
+  const rules = rulesOf(
+    policies,
+    identityFor(policies, entity, namespace, context),
+    context.now,
+    request.namespace + request.path,
+  );
   return changesNothingElse(proposal, rules, request);
 }
 
@@ -163,7 +168,7 @@ function riskToUnseenClients(grant: Grant, own: string, context: Context): "none
   const [policies, base = []] = [unseen, [own]].map((each) => readPolicies(each, namespace, context));
   if (policies === undefined) return "unknown";
   const isSafe = policies.every((each) =>
-    takesNothing(proposal, rulesOf([...base, each], "unknown", context.now), request),
+    takesNothing(proposal, rulesOf([...base, each], "unknown", context.now, request.namespace + request.path), request),
   );
   return isSafe ? "none" : "some";
 }

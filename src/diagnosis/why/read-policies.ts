@@ -1,4 +1,5 @@
 import { policyOf, type Change } from "../../audit-log/activity/change.ts";
+import type { Endpoint, Parsed } from "../../vault/endpoint.ts";
 import { aclPolicy } from "../../vault/endpoints/hardening.ts";
 import { entityById, groupById } from "../../vault/endpoints/identity.ts";
 import { parsePolicy } from "../policies/parse-policy.ts";
@@ -26,10 +27,17 @@ export function readPolicy(
   const changedAt = changes.find((change) => change.namespace === namespace && policyOf(change) === name)?.at;
   const { value, why } = ALTERED.test(name)
     ? { value: undefined, why: "unread" as const }
-    : lookup(within(namespace, aclPolicy(name)), { changedAt });
+    : lookup(within(namespace, parsedPolicy(name)), { changedAt });
   if (value === undefined) return { why: why ?? "unread" };
-  const policy = parsePolicy(value.source);
-  return policy === undefined ? { why: "unparsed" } : { value: { ...policy, ...value, name, namespace } };
+  const { parsed, ...stored } = value;
+  return parsed === undefined ? { why: "unparsed" } : { value: { ...parsed, ...stored, name, namespace } };
+}
+
+const PARSED_POLICY = aclPolicy("").response.transform((stored) => ({ ...stored, parsed: parsePolicy(stored.source) }));
+
+/** A policy is parsed once when it is read, and not each time that it is looked up. */
+function parsedPolicy(name: string): Endpoint<Parsed<typeof PARSED_POLICY>> {
+  return { ...aclPolicy(name), response: PARSED_POLICY };
 }
 
 /** Those of the policies that exist; undefined if one of them could not be read. */

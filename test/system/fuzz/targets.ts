@@ -4,6 +4,7 @@ import { auditLog } from "./targets/audit-log.ts";
 import { configuration } from "./targets/configuration.ts";
 import { exposition } from "./targets/exposition.ts";
 import { expression } from "./targets/expression.ts";
+import { largePolicy } from "./targets/large-policy.ts";
 import { policy } from "./targets/policy.ts";
 import { responses } from "./targets/responses.ts";
 import { runbook } from "./targets/runbook.ts";
@@ -18,6 +19,7 @@ export const TARGETS: Readonly<Record<string, Fuzzer>> = {
   configuration,
   exposition,
   expression,
+  "large-policy": largePolicy,
   policy,
   responses,
   runbook,
