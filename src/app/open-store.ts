@@ -1,8 +1,10 @@
 import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
-import { DEFAULT_STORE_PATH, isStoreFile, type Postgres, type StoreConfig } from "../config/sections/store.ts";
+import { DEFAULT_STORE_PATH, isStoreFile, type StoreConfig } from "../config/sections/store.ts";
+import { refusal } from "../lib/failure.ts";
 import { openSqliteStore } from "../runs/store/sqlite/open.ts";
 import { probeFile, type StoreFileState } from "../runs/store/sqlite/probe-file.ts";
+import { probeSqliteWrite } from "../runs/store/sqlite/probe-write.ts";
 import { RESTORED, type Store } from "../runs/store/store.ts";
 import { postgresOptions, type OpenStoreOptions } from "./postgres-options.ts";
 import { systemClock } from "./system.ts";
@@ -36,10 +38,17 @@ async function connect(config: StoreConfig, options: OpenStoreOptions): Promise<
   return await openPostgresStore(postgresOptions(config.postgres, options));
 }
 
-/** Returns the database's version and changes nothing. Throws `FailureError` if it is unreachable. */
-export async function probePostgres(config: Postgres, options: OpenStoreOptions): Promise<string> {
-  const { fetchVersion } = await import("../runs/store/postgres/open.ts");
-  return await fetchVersion(postgresOptions(config, options));
+/** Makes a real write that leaves the store's content as it is, and describes the store. Throws `FailureError`. */
+export async function probeStoreWrite(config: StoreConfig, options: OpenStoreOptions): Promise<string> {
+  if (config.postgres !== undefined) {
+    const { probePostgresWrite } = await import("../runs/store/postgres/probe-write.ts");
+    return await probePostgresWrite(postgresOptions(config.postgres, options));
+  }
+  const { path = DEFAULT_STORE_PATH } = config;
+  const found = await probeStoreFile(config);
+  if ("why" in found) throw refusal(`${found.why}; ${found.fix}`);
+  if (isStoreFile(path)) await probeSqliteWrite(path);
+  return found.state === "there" ? path : `${path} (will be created at the first start)`;
 }
 
 /** Creates and changes nothing. */

@@ -3,7 +3,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
-import { openStore, probePostgres } from "../../src/app/open-store.ts";
+import { openStore, probeStoreWrite } from "../../src/app/open-store.ts";
 import { Store } from "../../src/config/sections/store.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { said, summary } from "../runs/store/run-fixtures.ts";
@@ -78,9 +78,10 @@ describeWith(["postgresql"], "openStore with PostgreSQL", () => {
   });
 
   it("is probed without being changed", async () => {
-    const { postgres } = Store.parse(await configFor());
+    const config = Store.parse(await configFor());
+    const { postgres } = config;
     if (postgres === undefined) throw new Error("the fixture names a database");
-    expect(await probePostgres(postgres, options)).toContain(`PostgreSQL database ${postgres.database} on 127.0.0.1:`);
+    expect(await probeStoreWrite(config, options)).toContain(`PostgreSQL database ${postgres.database} on 127.0.0.1:`);
     const sql = "SELECT to_regnamespace('sealwatch') AS schema";
     expect(await server.execute(postgres.database, sql)).toEqual([{ schema: null }]);
   });

@@ -36,7 +36,7 @@ export const SETUP_HELP: HelpTexts = {
       configuration. During an outage of Vault, start with \`sealwatch status\`.
 
       To test its permissions, sealwatch logs in to Vault, and creates and revokes short-lived tokens. It changes
-      nothing else in Vault.
+      nothing else in Vault. To test its store, it makes a write that leaves the store's content as it is.
 
       The exit code is 1 if there is a problem.`,
     arguments: CLUSTER_ARGUMENT,

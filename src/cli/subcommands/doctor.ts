@@ -2,17 +2,16 @@ import { loginDependencies, openClusters } from "../../app/clusters.ts";
 import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import { createKeyServices } from "../../app/kms-keys.ts";
 import type { Settings } from "../../app/load-settings.ts";
-import { probePostgres, probeStoreFile } from "../../app/open-store.ts";
+import { probeStoreWrite } from "../../app/open-store.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import { createWorkloads } from "../../app/workloads.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
-import { DEFAULT_STORE_PATH, type Postgres, type StoreConfig } from "../../config/sections/store.ts";
+import type { StoreConfig } from "../../config/sections/store.ts";
 import { moreQuotes } from "../../diagnosis/logs/log-quote.ts";
 import { buildStatusView, leadProblem, type ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { usedCollectors } from "../../exporter/modules.ts";
 import { createCollectors } from "../../exporter/registry.ts";
 import type { KeyReport } from "../../kms/report.ts";
-import { toFailure } from "../../lib/failure.ts";
 import type { SkippedConfigPart } from "../../lib/finding.ts";
 import { silentLogger, type LogFacts } from "../../lib/logger.ts";
 import type { BrokenRunbook } from "../../runbook/broken-runbook.ts";
@@ -27,7 +26,7 @@ import { checkSnapshotLogins } from "../doctor/snapshot-login.ts";
 import { EXIT, type Io } from "../io.ts";
 import { nextActionLines, quoteLines } from "../next-action.ts";
 import type { Env } from "../settings.ts";
-import { ok, problem, totalLine, verdictLines, warning, type Level, type Verdict } from "../verdict.ts";
+import { failed, ok, problem, totalLine, verdictLines, warning, type Level, type Verdict } from "../verdict.ts";
 import { usedActions } from "./policy.ts";
 
 export type DoctorOptions = {
@@ -146,15 +145,13 @@ function wantsStandbyMetrics({ passthrough, modules }: Settings["config"]["expor
   );
 }
 
-/** Checks what sealwatch itself needs: its store (without changing it), its configuration and its runbooks. */
+/** Checks what sealwatch itself needs: a store that it can write to, its configuration and its runbooks. */
 async function checkSealwatch(
   { config, leftOut = [], runbooks, broken }: Settings,
   env: Env,
 ): Promise<readonly ReportRow[]> {
-  const { postgres } = config.store;
-  const store = await (postgres === undefined ? checkStoreFile(config.store) : checkPostgres(postgres, env));
   return [
-    toRow(null, "store", store),
+    toRow(null, "store", await checkStore(config.store, env)),
     ...leftOut.flatMap(evaluateLeftOut).map((verdict) => toRow(null, "configuration", verdict)),
     toRow(null, "runbooks", evaluateRunbooks([...runbooks.keys()])),
     ...broken.flatMap(evaluateBrokenRunbook).map((verdict) => toRow(null, "runbooks", verdict)),
@@ -194,19 +191,10 @@ function evaluateBrokenRunbook({ id, findings }: BrokenRunbook): readonly Verdic
   );
 }
 
-async function checkPostgres(postgres: Postgres, env: Env): Promise<Verdict> {
-  try {
-    return ok(await probePostgres(postgres, { env, logger: silentLogger }));
-  } catch (error) {
-    return problem(toFailure(error).message, "nothing can be started or approved until the database answers");
-  }
-}
-
-async function checkStoreFile(store: StoreConfig): Promise<Verdict> {
-  const found = await probeStoreFile(store);
-  if ("why" in found) return problem(found.why, found.fix);
-  const { path = DEFAULT_STORE_PATH } = store;
-  return ok(found.state === "there" ? path : `${path} (will be created at the first start)`);
+async function checkStore(store: StoreConfig, env: Env): Promise<Verdict> {
+  return await probeStoreWrite(store, { env, logger: silentLogger }).then(ok, (error: unknown) =>
+    failed(error, "no run can be started or approved until the store works"),
+  );
 }
 
 /** A row of `sealwatch doctor --json`. Scripts read it: keys may be added, but never renamed or removed. */

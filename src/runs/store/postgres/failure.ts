@@ -53,8 +53,8 @@ const EXPLANATIONS: readonly Explanation[] = [
     codes: ["25006"],
     reason: "standby",
     retryable: true,
-    why: "this server is a standby, which cannot be written to",
-    advice: "point store.postgres.host at the primary",
+    why: "this server is a standby, or is set to be read-only",
+    advice: "point store.postgres.host at the primary, and check its default_transaction_read_only",
   },
   {
     codes: ["57P01", "57P02", "57P03"],

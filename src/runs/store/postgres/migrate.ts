@@ -29,13 +29,32 @@ export async function migrate(
   logger: Logger = silentLogger,
 ): Promise<number> {
   await database.withConnection("open the store", async (client) => {
-    // Migrating, or waiting for another replica to do so, may take longer than the usual limit.
-    await client.query("BEGIN; SET LOCAL statement_timeout = '60s'");
-    await client.query("SELECT pg_advisory_xact_lock($1)", [ADVISORY_LOCK]);
     await apply(client, migrations, database.where, logger);
     await client.query("COMMIT");
   });
   return migrations.length;
+}
+
+/**
+ * Does what `migrate` does before its first migration, and leaves the transaction open. Returns whether the schema is
+ * the latest.
+ */
+export async function beginMigration(client: PoolClient, where: string): Promise<boolean> {
+  const migrations = readMigrations(FOLDER);
+  return (await begin(client, migrations, where)).length === migrations.length;
+}
+
+async function begin(
+  client: PoolClient,
+  migrations: readonly Migration[],
+  where: string,
+): Promise<z.infer<typeof Applied>> {
+  // Migrating, or waiting for another replica to do so, may take longer than the usual limit.
+  await client.query("BEGIN; SET LOCAL statement_timeout = '60s'");
+  await client.query("SELECT pg_advisory_xact_lock($1)", [ADVISORY_LOCK]);
+  const applied = await readApplied(client, where);
+  refuseIncompatible(applied, migrations, where);
+  return applied;
 }
 
 async function apply(
@@ -44,8 +63,7 @@ async function apply(
   where: string,
   logger: Logger,
 ): Promise<void> {
-  const applied = await readApplied(client, where);
-  refuseIncompatible(applied, migrations, where);
+  const applied = await begin(client, migrations, where);
   if (applied.length > 0 && applied.length < migrations.length)
     logger.warn("migrating the store; an older sealwatch cannot open it afterwards", { where, schema: applied.length });
   for (const { number, name, sql } of migrations.slice(applied.length)) {

@@ -1,5 +1,4 @@
 import { randomUUID } from "node:crypto";
-import { z } from "zod";
 import { silentLogger } from "../../../lib/logger.ts";
 import { thisMachine } from "../holder.ts";
 import { createNotifier, type Store } from "../store.ts";
@@ -62,18 +61,4 @@ async function openOn(database: Database, options: PostgresOptions): Promise<Sto
       await database.close();
     },
   };
-}
-
-const VersionRow = z.object({ version: z.string() });
-
-/** Connects as the store would, and describes the database with its version. Throws `FailureError`. */
-export async function fetchVersion(options: PostgresOptions): Promise<string> {
-  const database = openDatabase(options);
-  try {
-    const text = "SELECT current_setting('server_version') AS version";
-    const [row] = await database.execute({ what: "ask for the version", again: "once" }, { text });
-    return `${database.where}, version ${VersionRow.parse(row).version.split(" ")[0]}`;
-  } finally {
-    await database.close();
-  }
 }

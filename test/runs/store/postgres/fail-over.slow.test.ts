@@ -104,7 +104,7 @@ describeWith(["postgresql"], "a PostgreSQL with a synchronous standby", () => {
       reason: "standby",
       retryable: true,
       message: expect.stringContaining(
-        "this server is a standby, which cannot be written to (25006); point store.postgres.host at the primary",
+        "this server is a standby, or is set to be read-only (25006); point store.postgres.host at the primary",
       ),
     });
     await store.close();

@@ -5,7 +5,7 @@ import { FailureError, type FailureReason } from "../../../../src/lib/failure.ts
 import { Secret } from "../../../../src/lib/secret.ts";
 import type { PostgresOptions } from "../../../../src/runs/store/postgres/connection.ts";
 import { openDatabase } from "../../../../src/runs/store/postgres/database.ts";
-import { fetchVersion } from "../../../../src/runs/store/postgres/open.ts";
+import { probePostgresWrite } from "../../../../src/runs/store/postgres/probe-write.ts";
 import { ROLE } from "../../../support/postgresql.ts";
 import { describeWith } from "../../../support/real.ts";
 import { onlyDue } from "../outbox.contract.ts";
@@ -93,7 +93,7 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
 
   it("reports the version of a server whose database it leaves as it is", async () => {
     const database = await emptyDatabase();
-    const said = await fetchVersion(optionsFor(server(), database));
+    const said = await probePostgresWrite(optionsFor(server(), database));
     expect(said).toMatch(new RegExp(`^PostgreSQL database ${database} on 127.0.0.1:\\d+, version \\d+`, "u"));
     expect(await server().execute(database, "SELECT to_regnamespace('sealwatch') AS schema")).toEqual([
       { schema: null },
