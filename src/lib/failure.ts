@@ -104,6 +104,12 @@ export function toFailure(error: unknown): Failure {
   return { reason: "server-error", message, retryable: false };
 }
 
+/** The `<why>` of a failure's message, for a text that gives its own advice. */
+export function whyOf({ message }: Pick<Failure, "message">): string {
+  const [start, end] = [message.indexOf(": "), message.lastIndexOf("; ")];
+  return message.slice(start === -1 ? 0 : start + 2, end > start ? end : undefined);
+}
+
 /** The system's code of an error, for instance `ENOENT`. */
 export function errorCode(error: unknown): string | undefined {
   if (typeof error !== "object" || error === null || !("code" in error)) return undefined;

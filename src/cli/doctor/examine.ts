@@ -78,6 +78,8 @@ export type ClusterExam = {
   readonly token: TokenExam | undefined;
   /** Undefined if this cluster mints no tokens or no node is active. */
   readonly operator: readonly OperatorTrial[] | undefined;
+  /** Whether the active node accepts `operatorToken`. Undefined without that token or an active node. */
+  readonly operatorToken?: Outcome<unknown> | undefined;
   readonly backups: readonly BackupExam[];
 };
 
@@ -175,7 +177,8 @@ export async function examineCluster(options: ExaminationOptions): Promise<Omit<
     }),
   );
   const operator = leader === undefined ? undefined : await tryOperator(options, limits);
-  const found = { product, evaluation, nodes, active, isDrSecondary: isSecondary, token, operator };
+  const operatorToken = await tryOperatorToken(leader, options, limits);
+  const found = { product, evaluation, nodes, active, isDrSecondary: isSecondary, token, operator, operatorToken };
   return { config, at: clock.now(), collectors, wantsStandbyMetrics, ...found };
 }
 
@@ -200,6 +203,17 @@ async function tryOperator(
       return { action, end };
     }),
   );
+}
+
+/** Asking for its capabilities changes nothing, and fails if the token is not valid. */
+async function tryOperatorToken(
+  leader: VaultNode | undefined,
+  { config, cluster }: ExaminationOptions,
+  limits: Limits,
+): Promise<ClusterExam["operatorToken"]> {
+  if (leader === undefined || config.operatorToken === undefined || cluster.operator.kind !== "static")
+    return undefined;
+  return await outcome(leader.operateCapabilities([tokenLookupSelf.path], limits));
 }
 
 async function observeNode(

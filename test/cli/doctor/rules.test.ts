@@ -321,10 +321,16 @@ const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: 
     expected: ["ok: ... diagnosis ... sys/ha-status ..."],
   },
   {
-    name: "no operator that mints: there is nothing to try",
+    name: "a valid token for actions",
+    rule: "operator",
+    exam: exam({ config: { operatorToken: { env: "T" } }, operatorToken: { value: {} } }),
+    expected: ["ok: one token ... (clusters[].operator ..."],
+  },
+  {
+    name: "a token for actions that could not be tried",
     rule: "operator",
     exam: exam({ config: { operatorToken: { env: "T" } } }),
-    expected: ["ok: one token ... (clusters[].operator ..."],
+    expected: ["warning: operatorToken was not tried..."],
   },
   {
     name: "no token for actions at all",

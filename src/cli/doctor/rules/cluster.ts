@@ -42,12 +42,14 @@ export const certificate: Rule = {
   name: "certificate",
   evaluate: (exam) => {
     const reported = reportProblems(exam, "certificate");
-    return exam.nodes.flatMap((node) => {
+    const ofBalancers = reported.filter(({ node }) => exam.nodes.every(({ probe }) => probe.node.name !== node));
+    const ofNodes = exam.nodes.flatMap((node) => {
       const of = reported.filter((each) => each.node === node.probe.node.name);
       const { entry } = exam.evaluation.topology;
       const getsNoToken = entry?.kind === "node" && entry.name !== node.probe.node.name;
       return of.length > 0 || getsNoToken ? of : evaluateListener(node, exam);
     });
+    return [...ofNodes, ...ofBalancers];
   },
 };
 

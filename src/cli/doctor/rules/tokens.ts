@@ -1,5 +1,5 @@
 import { formatDuration } from "../../../lib/duration.ts";
-import { isTimeout, type Failure } from "../../../lib/failure.ts";
+import { isTimeout, whyOf, type Failure } from "../../../lib/failure.ts";
 import { shortList } from "../../../lib/short-list.ts";
 import {
   isForChildNamespaces,
@@ -133,7 +133,7 @@ export const operator: Rule = {
     if (isDrSecondary) return [ok(`not tried: ${DR_SECONDARY.why}`)];
     if (config.readOnly === true)
       return [ok("sealwatch only watches; runbooks show people the command of each change")];
-    if (config.operator === undefined) return [ok(hasAnyToken(config) ? ONE_FOR_ALL : NONE)];
+    if (config.operator === undefined) return [evaluateStaticToken(exam)];
     if (trials === undefined) return [notTried("minting", exam)];
     if (trials.length === 0) return [ok("no runbook in use has an action that calls Vault")];
     const found = Map.groupBy(trials.flatMap(evaluateTrial), ({ cause }) => cause);
@@ -145,8 +145,15 @@ export const operator: Rule = {
 const ONE_FOR_ALL = "one token is used for every call (clusters[].operator would mint one for each)";
 const NONE = "no token is configured, so no runbook can change anything";
 
-function hasAnyToken({ operatorToken, token, auth }: ClusterExam["config"]): boolean {
-  return operatorToken !== undefined || token !== undefined || auth !== undefined;
+/** Without `operatorToken`, calls use the read token, which the rule `token` has tried. */
+function evaluateStaticToken(exam: ClusterExam): Verdict {
+  if (exam.config.operatorToken === undefined) return ok(hasToken(exam.config) ? ONE_FOR_ALL : NONE);
+  if (exam.operatorToken === undefined) return notTried("operatorToken", exam);
+  const failure = failureOf(exam.operatorToken);
+  if (failure === undefined) return ok(ONE_FOR_ALL);
+  return failure.reason === "denied"
+    ? problem(`operatorToken cannot be used: ${whyOf(failure)}`, "provide a valid token, or set clusters[].operator")
+    : evaluateFailure("operatorToken", failure);
 }
 
 /** `cause` is the verdict without the action's name, so that a fault of the login or role is reported once. */
