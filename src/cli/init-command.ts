@@ -20,6 +20,10 @@ export function addInitCommand(program: Command, cli: Cli): void {
       "Name a node and its own API address. Repeat this option for each node. Default: the nodes that the cluster reports",
       collect,
     )
+    .option(
+      "--client-address <url>",
+      "Watch this address as the one that clients use, or write none. Default: VAULT_ADDR, unless it is a node's own address or a tunnel",
+    )
     .option("--prometheus <url>", "Use the Prometheus at this URL")
     .option("--alertmanager <url>", "Use the Alertmanager at this URL")
     .option(

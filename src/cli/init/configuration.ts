@@ -59,7 +59,7 @@ export function configurationOf(plan: Plan): ConfigInput {
 }
 
 function clusterOf(plan: Plan): ClusterInput {
-  const { name, nodes, pods, helm, found } = plan;
+  const { name, nodes, pods, helm, found, clientAddress } = plan;
   const { product, namespace, size } = found;
   const login = (role: string): NonNullable<ClusterInput["auth"]> =>
     helm === undefined
@@ -75,6 +75,7 @@ function clusterOf(plan: Plan): ClusterInput {
     raftPath: found.raft && found.pods === undefined ? raftPathOf(found.raft, nodes) : undefined,
     ...(isShort && { expectedNodes: size }),
     ...(Object.values(tls).some((value) => value !== undefined) && { tls }),
+    clients: clientAddress === undefined ? undefined : { address: clientAddress },
     auth: login("sealwatch"),
     ...(plan.isWatchOnly ? { readOnly: true } : { operator: { auth: login("sealwatch-operator") } }),
   };
@@ -148,6 +149,7 @@ const COMMENTS: Comments = {
   "clusters.0.discovery.serverName": "Pods are reached by IP address. Each one's certificate must have this name.",
   "clusters.0.expectedNodes": "A node that is missing from this count is reported.",
   "clusters.0.raftPath": "Recovery commands use this. It was read from one node: check that it is right on every host.",
+  "clusters.0.clients": "The address that clients use. If every request to it fails, the cluster is Down.",
   "clusters.0.auth": "This login only reads.",
   "clusters.0.readOnly": "sealwatch only watches. After an approval, a runbook shows the command for a person to run.",
   "clusters.0.operator": "This login mints a token for each approved call. None is kept.",

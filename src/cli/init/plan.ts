@@ -15,6 +15,8 @@ export type Plan = {
   readonly nodes: readonly NodeEntry[];
   /** With Helm, pods are discovered instead of listed. */
   readonly pods: (NonNullable<DiscoveredCluster["pods"]> & { readonly namespace: string }) | undefined;
+  /** The address that clients use, unless it is a node's own. */
+  readonly clientAddress?: string | undefined;
   readonly people: readonly PlannedPerson[];
   readonly listen: string;
   /** `host:port` at which Prometheus and Alertmanager reach sealwatch. */

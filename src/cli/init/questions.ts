@@ -14,6 +14,7 @@ import type { DiscoveredCluster } from "./read-cluster.ts";
 
 type Single =
   | "name"
+  | "clientAddress"
   | "prometheus"
   | "alertmanager"
   | "slackChannel"
@@ -61,6 +62,12 @@ export function splitPair(pair: string): readonly [name: string, value: string] 
 const QUESTIONS: readonly Question[] = [
   { key: "helm", text: "", need: () => "no", whyNot: (value) => unfit(KubernetesName, value) },
   { key: "listen", text: "", need: () => "no", whyNot: whyNotListen },
+  {
+    key: "clientAddress",
+    text: "",
+    need: () => "no",
+    whyNot: (value) => (value === "none" ? undefined : unfitUrl(NodeAddress, value)),
+  },
   {
     key: "name",
     text: "What do you call this cluster, such as prod?",

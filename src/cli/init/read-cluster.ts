@@ -13,6 +13,14 @@ import { readTelemetry, type Telemetry } from "./read-telemetry.ts";
 
 export type NodeEntry = { readonly name: string; readonly address: string; readonly raftNodeId?: string };
 
+/** The address in `VAULT_ADDR`, and what tells a load balancer from a node. */
+export type GivenAddress = {
+  readonly address: string;
+  readonly leadsTo: "leader" | "standby" | "several";
+  /** The addresses that each member advertises, whether or not they can be reached from here. */
+  readonly advertised: readonly (readonly string[])[];
+};
+
 /** The cluster as `init` discovers it. It holds no token. */
 export type DiscoveredCluster = Pick<ClusterConfig, "tls" | "namespace"> & {
   readonly product: "vault" | "openbao";
@@ -21,6 +29,7 @@ export type DiscoveredCluster = Pick<ClusterConfig, "tls" | "namespace"> & {
   readonly clusterName: string;
   /** The nodes that respond at their own addresses, or else the one address that was given. */
   readonly nodes: readonly NodeEntry[];
+  readonly given: GivenAddress;
   /** The number of nodes, or a message that says why the cluster did not list its nodes. */
   readonly size: number | string;
   /** Set if the nodes are named as the official Helm charts name their pods. */
@@ -84,15 +93,29 @@ async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<Disco
 async function readMembers(
   cluster: VaultCluster,
   entry: VaultNode,
-): Promise<Pick<DiscoveredCluster, "nodes" | "size" | "pods">> {
-  const { haEnabled } = await entry.leader(CALL);
+): Promise<Pick<DiscoveredCluster, "nodes" | "given" | "size" | "pods">> {
+  const { haEnabled, isSelf } = await entry.leader(CALL);
   const peers = haEnabled ? await listPeers(entry, CALL).then((listing) => listing.peers, whyUnlisted) : [];
   if (typeof peers !== "string") await cluster.oneAddress?.refresh();
   const isAlone = cluster.nodes.length === 1 && cluster.oneAddress?.survey()?.size !== 1;
   return {
     nodes: isAlone ? [{ name: entry.name, address: entry.address }] : named(cluster.nodes),
+    given: describeGiven(cluster, entry, isSelf, typeof peers === "string" ? [] : peers),
     size: typeof peers === "string" ? peers : Math.max(1, peers.length),
     pods: typeof peers === "string" ? undefined : podsOf(peers),
+  };
+}
+
+function describeGiven(
+  { oneAddress }: VaultCluster,
+  { address }: VaultNode,
+  isLeader: boolean,
+  peers: readonly ListedPeer[],
+): GivenAddress {
+  return {
+    address,
+    leadsTo: oneAddress?.entry()?.rotates === true ? "several" : isLeader ? "leader" : "standby",
+    advertised: peers.map(({ addresses }) => addresses.filter((each) => URL.canParse(each))),
   };
 }
 

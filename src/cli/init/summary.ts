@@ -24,6 +24,7 @@ export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags)
   const rows = files.flatMap(({ path, purpose }) => (purpose === undefined ? [] : [[`  ${path}`, purpose]]));
   const notes = [
     nodesNote(plan),
+    clientAddressNote(plan),
     teamNote(plan),
     terminalNote(plan),
     listenNote(plan),
@@ -104,6 +105,14 @@ function nodesNote({ nodes, pods, helm, found: { size } }: Plan): string | undef
     return "A pod cannot reach a node on loopback. Write the nodes' own addresses under `nodes`.";
   if (typeof size === "string" || nodes.length >= size) return undefined;
   return `The cluster has ${size} nodes, and the configuration only ${nodes.length}. The others are down, or cannot be reached from here at the addresses that they advertise. Add them under \`nodes\`.`;
+}
+
+function clientAddressNote({ clientAddress, nodes, pods, helm }: Plan): string | undefined {
+  if (clientAddress !== undefined)
+    return `sealwatch will watch ${clientAddress} as the address that clients use, so it must reach that address from where it runs.`;
+  if (pods === undefined && nodes.length === 1) return undefined;
+  const kind = helm === undefined ? "a load balancer" : "a Service or an Ingress";
+  return `sealwatch will watch only the nodes. If clients use ${kind}, set clusters[].clients.address to its address.`;
 }
 
 function logNote(plan: Plan): string {

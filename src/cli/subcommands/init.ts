@@ -3,6 +3,7 @@ import { checkNames } from "../../config/check-config.ts";
 import { allFindings, loadImplicitConfig } from "../../config/load.ts";
 import { Config } from "../../config/schema.ts";
 import { FailureError, refusal } from "../../lib/failure.ts";
+import { findClientAddress } from "../init/client-address.ts";
 import { configurationOf } from "../init/configuration.ts";
 import { SCRIPT_FILE } from "../init/file-names.ts";
 import { filesOf, mainFile } from "../init/files.ts";
@@ -42,7 +43,9 @@ async function setUp(cli: Cli, flags: InitFlags): Promise<number> {
   if (signal.aborted) throw refusal("stopped; nothing was written");
   for (const mistake of mistakes) io.err(`sealwatch init: ${mistake}`);
   if (mistakes.length > 0) return EXIT.badInput;
-  const plan = makePlan(found, answers, flags.alertmanagerConfig !== undefined);
+  const draft = makePlan(found, answers, flags.alertmanagerConfig !== undefined);
+  const { clientAddress = await findClientAddress(draft) } = answers;
+  const plan = { ...draft, clientAddress: clientAddress === "none" ? undefined : clientAddress };
   const files = await filesOf(plan, await addRunbooks(io, { file: mainFile(flags), config: checked(plan) }), flags);
   await writeNewFiles(flags.out, files);
   for (const line of summary(plan, files, flags)) io.out(line);
