@@ -40,7 +40,7 @@ groups:
           (
             max by (vault_cluster) (sealwatch_problem{problem=~"majority-sealed|waiting-pods"})
             or
-            2 * sum by (vault_cluster) (max by (vault_cluster, vault_node) (sealwatch_node_sealed))
+            2 * sum by (vault_cluster) (max by (vault_cluster, vault_node) (sealwatch_node_sealed{vault_node!="client-address"}))
               >= max by (vault_cluster) (sealwatch_cluster_expected_nodes > 0)
               unless on (vault_cluster) sealwatch_problem_judged{problem="majority-sealed"} == 1
           )

@@ -156,3 +156,12 @@ tests:
         }
     alert_rule_test:
       - { eval_time: 10m, alertname: VaultNodeUnreachable }
+
+  - name: "does not fire: for a load balancer, because its advice would be to bring back a node"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_node_up{vault_cluster="prod",vault_node="client-address"}', values: "0x20" }
+      - { series: 'sealwatch_node_up{vault_cluster="test",vault_node="lb"}', values: "0x20" }
+      - { series: 'sealwatch_problem{vault_cluster="test",vault_node="lb",problem="balancer-down"}', values: "1x20" }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: VaultNodeUnreachable }

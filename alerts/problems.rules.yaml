@@ -42,8 +42,8 @@ groups:
           severity: critical
           runbook: diagnose
         annotations:
-          summary: "{{ $labels.vault_cluster }} has a leader, but its address {{ $labels.vault_node }} reaches no unsealed node."
-          description: "Next: Check the load balancer and its health check. The nodes need no restart."
+          summary: "{{ $labels.vault_cluster }} has a leader, but requests to its address {{ $labels.vault_node }} fail."
+          description: "Next: Check the load balancer: that it runs, its health check, and that it speaks to the nodes as their listeners expect (TLS, PROXY protocol). The nodes need no restart. Do not open an address that was closed on purpose, as after an emergency seal."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultBackupBroken
         expr: |

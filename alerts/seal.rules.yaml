@@ -24,7 +24,7 @@ groups:
         # That part ends when the leader's list of members lacks the node, unless a member that matches no configured node could be it.
         # It also ends an hour after the node's last response: its seal status is stale by then, and VaultNodeUnreachable goes on.
         expr: |
-          max by (vault_cluster, vault_node) (sealwatch_node_sealed) == 1
+          max by (vault_cluster, vault_node) (sealwatch_node_sealed{vault_node!="client-address"}) == 1
             unless on (vault_cluster, vault_node) sealwatch_problem{problem="removed-node"}
           or
           max by (vault_cluster, vault_node) (sealwatch_node_up) == 0

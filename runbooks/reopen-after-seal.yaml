@@ -70,6 +70,13 @@ goal:
   - check: vault.leader
     expect: result.known
     shows: { yes: "`${result.node}` is active.", no: "${inputs.cluster} has no leader." }
+  - check: cluster.problems
+    when: clients_are_in
+    expect: result.is.balancer_down == "not-there"
+    timeout: 1m
+    shows:
+      yes: No load balancer that sealwatch watches fails.
+      no: the clients' address still fails. Check the load balancer, and undo what kept clients out.
 onCancel:
   steps:
     - id: left

@@ -111,6 +111,8 @@ export function createDiagnosis(
       const at = clock.now();
       if (cluster.oneAddress !== undefined)
         cluster.oneAddress.recall((await memory.load(cluster.name))?.last.layout?.value.survey);
+      // After a frozen node, too little time would be left to see a load balancer hang.
+      void reads.balancerProbes?.();
       const [probes, before] = await Promise.all([reads.everyProbe(), memory.load(cluster.name)]);
       const view = buildObservation(cluster, probes, at);
       const observation = await withLeaderStatus(reads, view);

@@ -37,8 +37,8 @@ export function causeOf({ cause, to }: RecordedProblem): LogText | undefined {
   return cause === undefined || to === undefined ? cause : pastQuote(cause);
 }
 
-/** These problems appear briefly during every election. */
-const ELECTION_PROBLEMS: ReadonlySet<string> = new Set(["no-leader", "hanging-takeover"]);
+/** These problems appear briefly during every election, or until a load balancer has found the new leader. */
+const ELECTION_PROBLEMS: ReadonlySet<string> = new Set(["no-leader", "hanging-takeover", "balancer-down"]);
 
 /**
  * The ongoing outage, or else the longest. A brief outage counts only if it had a problem other than those of an

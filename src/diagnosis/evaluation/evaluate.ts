@@ -170,7 +170,8 @@ type FindingContext = Pick<ClusterMemory, "since"> & {
 };
 
 function toFound(problem: Problem, finding: Finding, { state, since: known, logs }: FindingContext): FoundProblem {
-  const { name, severity, traits, alert, forbidsAt, settlesMs } = problem;
+  const { name, severity, alert, forbidsAt, settlesMs } = problem;
+  const traits = traitsOf(problem, finding);
   const { says, helps, forbids = {} } = { ...problem, ...finding };
   const { node, mount, detail, runbook = problem.runbook } = finding;
   const isReworded = says !== problem.says || helps !== problem.helps;
@@ -198,6 +199,12 @@ function toFound(problem: Problem, finding: Finding, { state, since: known, logs
     ...(forbidsAt === undefined ? {} : { forbidsAt }),
     ...(finding.forbidsOn !== undefined && { forbidsOn: finding.forbidsOn }),
   };
+}
+
+function traitsOf({ traits }: Problem, { isPartial }: Finding): Problem["traits"] {
+  if (isPartial !== true) return traits;
+  const { impact: _outage, ...others } = traits ?? {};
+  return others;
 }
 
 function namesFor(state: ClusterState, logs: LogEvidence | undefined, { node, mount }: Finding): Names {

@@ -84,6 +84,8 @@ export type Finding = Partial<Pick<Problem, "says" | "helps" | "forbids">> & {
   readonly runbook?: string;
   /** The start time, if the servers report it; default: when it was first seen. */
   readonly since?: Timestamp | undefined;
+  /** Some clients may still be served, so this occurrence of an `outage` makes the cluster only Degraded. */
+  readonly isPartial?: true;
   /** The audit log shows that the problem has lasted, so it counts as settled at once. */
   readonly isConfirmed?: true;
   /**

@@ -1,28 +1,108 @@
+import { whyOf, type Failure, type FailureReason } from "../../lib/failure.ts";
+import { CLIENT_ADDRESS } from "../../vault/clients.ts";
 import { hasConfirmedLeader } from "../observation/leader-status.ts";
-import { reportedClusterId } from "../observation/observation.ts";
-import { defineProblem } from "../evaluation/problem.ts";
+import { isUnsealed } from "../observation/node-state.ts";
+import { isLocalFailure, reportedClusterId, type NodeView } from "../observation/observation.ts";
+import { defineProblem, type ClusterState, type Finding } from "../evaluation/problem.ts";
 
+const KEEP_CLOSED = "Do not open an address that was closed on purpose, as after an emergency seal.";
+
+/** A client that retries gets past these, and they say nothing about the address. */
+const PASSING: ReadonlySet<FailureReason> = new Set(["rate-limited", "aborted"]);
+
+/** Unlike a 403 or a 404, these cannot come from a load balancer that hides one of the probed paths. */
+const BROKEN: ReadonlySet<FailureReason> = new Set(["unreachable", "timeout", "server-error", "sealed"]);
+
+const SOME_FAIL = {
+  isPartial: true,
+  says: "Some requests to the address {node} of {cluster} fail, although its nodes answer.",
+} as const;
+
+const REFUSES_US = {
+  isPartial: true,
+  says: "The address {node} of {cluster} refuses sealwatch: it is not known whether clients get through.",
+  helps:
+    "Run `vault status` against that address on a client's host. If that fails too, check the load balancer's certificate and access rules. Otherwise let sealwatch in there, or set `clients.tls`. The nodes need no restart.",
+} as const;
+
+/** The nodes may all be healthy, so only a request on the clients' own path shows this outage. */
 export const balancerDown = defineProblem({
   name: "balancer-down",
   severity: "critical",
-  traits: { recovery: "last", affectsRequests: true },
-  says: "{cluster} has a leader, but its address {node} reaches no unsealed node.",
-  helps: "Check the load balancer and its health check. The nodes need no restart.",
+  traits: { impact: "outage", recovery: "last", affectsRequests: true },
+  says: "{cluster} has a leader, but requests to its address {node} fail.",
+  helps: `Check the load balancer: that it runs, its health check, and that it speaks to the nodes as their listeners expect (TLS, PROXY protocol). The nodes need no restart. ${KEEP_CLOSED}`,
   runbook: "diagnose",
   alert: "VaultBalancerDown",
   settlesMs: 60_000,
-  find: ({ last, leaderStatus, nodes }) =>
-    (hasConfirmedLeader(leaderStatus) ? (last.balancers?.value ?? []) : []).flatMap((view) => {
-      if (view.contact !== "answers")
-        return view.why.reason === "rate-limited" ? [] : [{ node: view.name, detail: view.why.message }];
-      const { state } = view.status;
-      const ours = nodes.flatMap(({ membership, status }) =>
-        membership === "ours" && status !== undefined ? [reportedClusterId(status)] : [],
-      );
-      if (ours.length > 0 && ![undefined, ...ours].includes(reportedClusterId(view.status)))
-        return [{ node: view.name, detail: "the node behind it belongs to another cluster" }];
-      return ["sealed", "uninitialized", "removed"].includes(state)
-        ? [{ node: view.name, detail: `the node behind it is ${state}` }]
-        : [];
-    }),
+  doubt: (state) => {
+    if (isReopening(state) && findFaults(state).length > 0)
+      return "clients are kept out until the reopening admits them";
+    const unasked = addressesOf(state).find((view) => view.contact !== "answers" && !wasAsked(view));
+    return unasked?.refusals[0];
+  },
+  find: (state) => (isReopening(state) ? [] : findFaults(state)),
 });
+
+function isReopening({ last }: ClusterState): boolean {
+  return last.operations?.value.inCharge?.procedure === "reopening";
+}
+
+/** Without a leader every address fails, and another problem says why. */
+function addressesOf({ last, leaderStatus }: ClusterState): readonly NodeView[] {
+  return hasConfirmedLeader(leaderStatus) ? (last.balancers?.value ?? []) : [];
+}
+
+function wasAsked(view: NodeView): boolean {
+  return !isLocalFailure(view) && view.refusals.some(({ reason }) => !PASSING.has(reason));
+}
+
+/** Beside `clients.address`, the address through which sealwatch finds the nodes is not the one that clients use. */
+function findFaults(state: ClusterState): readonly Finding[] {
+  const addresses = addressesOf(state);
+  const hasClientAddress = addresses.some(({ name }) => name === CLIENT_ADDRESS);
+  return addresses.flatMap((view) => {
+    const fault = faultOf(view, state.nodes);
+    const isSecondary = hasClientAddress && view.name !== CLIENT_ADDRESS;
+    return fault === undefined ? [] : [{ ...fault, node: view.name, ...(isSecondary && { isPartial: true as const }) }];
+  });
+}
+
+function faultOf(view: NodeView, nodes: readonly NodeView[]): Finding | undefined {
+  if (view.contact !== "answers") {
+    if (!wasAsked(view)) return undefined;
+    // Clients may be on an allow list, or trust a CA that sealwatch lacks.
+    const mayBeOnlyUs = view.refusals.every(
+      ({ reason, obstacle }) => reason === "denied" || obstacle === "certificate-authority",
+    );
+    return { ...(mayBeOnlyUs && REFUSES_US), detail: describe(view, view.why) };
+  }
+  const ours = nodes.flatMap(({ membership, status }) =>
+    membership === "ours" && status !== undefined ? [reportedClusterId(status)] : [],
+  );
+  if (ours.length > 0 && ![undefined, ...ours].includes(reportedClusterId(view.status)))
+    return { detail: `the node behind ${view.address} belongs to another cluster` };
+  const { state, health, leader } = view.status;
+  if (isUnsealed(state)) return failedRequestsOf(view, nodes);
+  // Each request may have gone to a different node.
+  const isPartial = health?.sealed === false || leader?.haEnabled === true;
+  return { ...(isPartial && state !== "removed" && SOME_FAIL), detail: `the node behind ${view.address} is ${state}` };
+}
+
+/**
+ * A load balancer may pass `sys/health` alone, or fail only with some of its backends. It is blamed only if no node
+ * fails in the same way when it is asked directly.
+ */
+function failedRequestsOf(view: NodeView, nodes: readonly NodeView[]): Finding | undefined {
+  const failed = view.refusals.filter(({ reason, obstacle }) => BROKEN.has(reason) && obstacle !== "own-side");
+  const [first] = failed;
+  if (first === undefined || nodes.some(({ refusals }) => refusals.length > 0)) return undefined;
+  const passesOnlyHealth = failed.filter(({ path }) => path !== "sys/health").length === 2;
+  return { ...(!passesOnlyHealth && SOME_FAIL), detail: describe(view, first) };
+}
+
+/** Leaves out the error's own advice, which is meant for a node. */
+function describe({ address }: NodeView, failure: Failure): string {
+  const cause = whyOf(failure);
+  return cause.includes(address) ? cause : `${address}: ${cause}`;
+}

@@ -9,6 +9,7 @@ import { withoutRole } from "../observation/node-state.ts";
 import { isLocalFailure, type NodeView } from "../observation/observation.ts";
 import { objectToOldData } from "../guards/old-data.ts";
 import type { ProblemTraits } from "../evaluation/problem-traits.ts";
+import { balancerDown } from "../problems/balancer-down.ts";
 import { failingTakeovers } from "../problems/failing-takeovers.ts";
 import { hangingTakeover } from "../problems/hanging-takeover.ts";
 import { outdatedSeal } from "../problems/outdated-seal.ts";
@@ -107,7 +108,7 @@ export function recoveryStateOf(evaluation: Evaluation): RecoveryState {
     membership: topology.isAssumed ? "assumed" : isCurrent ? "current" : "remembered",
     hidesNodes: topology.entry?.hidesNodes === true,
     nodes: nodeNames(evaluation).map((name) => toRecoveryNode(evaluation, name, leader)),
-    problems: evaluation.problems.flatMap(({ name, node, traits: { recovery } = {}, isWithheld, since }) => {
+    problems: withoutBalancerLag(evaluation).flatMap(({ name, node, traits: { recovery } = {}, isWithheld, since }) => {
       if (recovery === undefined || hangs(evaluation, node ?? "")) return [];
       // A recovery causes elections. Even a successful election advances raft's index before a node is active, which
       // looks like a failing takeover.
@@ -118,6 +119,11 @@ export function recoveryStateOf(evaluation: Evaluation): RecoveryState {
     }),
     seals: sealsInForce(operations).map(({ node, reopening }) => ({ node, isReopening: reopening !== undefined })),
   };
+}
+
+/** An upgrade moves the leadership, and a load balancer needs a moment to follow. */
+function withoutBalancerLag({ problems, operations }: Evaluation): readonly FoundProblem[] {
+  return problems.filter(({ name, isSettled }) => name !== balancerDown.name || isSettled || !operations?.upgrade);
 }
 
 /**

@@ -6,6 +6,7 @@ import { untilAborted } from "../../lib/deadline.ts";
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
 import { outOfReach } from "../../lib/out-of-reach.ts";
 import { setLimit } from "../../lib/running-time.ts";
+import { CLIENT_ADDRESS } from "../../vault/clients.ts";
 import { sysMetrics } from "../../vault/endpoints/server.ts";
 import type { ClusterReads } from "../cluster-reads.ts";
 import { addressProbes, gauge, withSamples, type Family, type FamilyDeclaration, type Sample } from "../collector.ts";
@@ -150,7 +151,9 @@ async function fetchNodePages(
   const [probes, leader] = await Promise.all([addressProbes(reads), reads.active().catch(() => undefined)]);
   const entry = cluster.oneAddress?.entry();
   // The token goes to configured addresses only.
-  const all = probes.filter(({ node }) => entry === undefined || node.name === entry.name);
+  const all = probes.filter(({ node }) =>
+    entry === undefined ? node.name !== CLIENT_ADDRESS : node.name === entry.name,
+  );
   const isActive = ({ node, state }: NodeProbe): boolean => {
     if (leader === undefined) return state === "active";
     return entry === undefined ? node.name === leader.name : entry.rotates || state === "active";

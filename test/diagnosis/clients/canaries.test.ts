@@ -83,7 +83,7 @@ describe("the client address", () => {
     server.seal("vault-2");
     expect(await poll()).toEqual([textWith("balancer-down client-address", "sealed")]);
     await server.stop("vault-2");
-    expect(await poll()).toEqual([expect.stringMatching(/^balancer-down client-address: cannot read/u)]);
+    expect(await poll()).toEqual([textWith("balancer-down client-address", server.nodes[2].address)]);
   });
 
   it("is a problem when it reaches another cluster", async () => {
