@@ -604,7 +604,10 @@ describe("the options of the program", () => {
       (command) => `${command} --prompt`,
     );
 
-    expect([...Object.keys(cases), ...prompts].toSorted()).toEqual(options.toSorted());
+    // It needs a real snapshot: see test/system/acceptance/snapshots/whose-backup.slow.test.ts.
+    const onRealServers = ["snapshot save --scheduled"];
+
+    expect([...Object.keys(cases), ...prompts, ...onRealServers].toSorted()).toEqual(options.toSorted());
   });
 
   it.each(Object.entries(cases))("%s changes what comes out", (_option, { without, with: line, shows }) => {
