@@ -3,14 +3,19 @@ steps:
   - { id: kubernetes, phase: Seal, title: Check for Kubernetes, check: kubernetes.access }
   - { id: set, title: Read the StatefulSet, when: k8s.reads, check: kubernetes.stateful-set, onFailure: continue }
   - { id: healers, title: Check self-healing, when: k8s.reads, check: kubernetes.self-healing, onFailure: continue }
+  # A node may have failed while people chose a measure.
+  - id: answering
+    title: Find a node that answers
+    when: nodes.unsealed > 0 || (nodes.sealed > 0 && may_open)
+    check: vault.open-nodes
   - id: seal
     title: Read the seal type
-    when: nodes.unsealed > 0 || (nodes.sealed > 0 && may_open)
+    when: has(steps.answering) && steps.answering.silent < steps.answering.expected
     check: vault.seal-status
-    with: { node: "${(nodes.unsealed_nodes + nodes.sealed_nodes)[0]}" }
+    with: { node: "${(steps.answering.open_nodes + steps.answering.shut_nodes)[0]}" }
   - id: reason
     title: Why seal?
-    when: must_close && inputs.reason == "" && (leader.known || k8s.acts)
+    when: must_close && inputs.reason == "" && (leader.known || nodes.majority || k8s.acts)
     ask: Tell the approvers in a few words.
     answer: { type: string }
   - { point: before-seal, when: must_close }

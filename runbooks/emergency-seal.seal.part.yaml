@@ -8,6 +8,8 @@ steps:
     byHand: ["${scaleCommand(0)}"]
     when: scales_first
     do: kubernetes.scale-to-zero
+    with: { allow_partial: true }
+    ifSkipped: The run goes on to seal the nodes, which is *the same full outage*. To leave the cluster open, abort the run.
     shows: Every pod was told to stop.
     help: &more
       - when: scales_first && !shamir
@@ -70,20 +72,29 @@ steps:
     manual: A seal may be undone here within seconds. Scaling is a full outage, and deletes the pods' logs.
     textFirst: true
     commands: ["${scaleCommand(0)}"]
-    ifSkipped: The run seals the nodes instead.
+    ifSkipped: The run seals the nodes instead, which is the same full outage.
     help: *checklist
     watch: { check: kubernetes.stateful-set, until: result.replicas == 0 && result.pods == 0, every: 1s }
-  - id: leader_now
-    title: Find the active node again
+  - id: elected
+    title: Wait for a leader
     summary: "Otherwise: seal each active node in turn, until no standby takes over."
     byHand: ["${program} operator seal -address=NODE_ADDRESS"]
-    when: must_close && !scaled_first
-    check: vault.leader
+    when: must_close && !scaled_first && nodes.majority
+    wait: vault.leader
+    until: result.known
+    every: 1s
+    timeout: 20s
+    onFailure: continue
+    fold: true
+  - { id: leader_now, title: Find the active node again, when: must_close && !scaled_first, check: vault.leader }
   - id: seal_all
     title: Seal every node
     when: can_seal
     do: vault.seal-cluster
-    with: { cluster: "${inputs.cluster}" }
+    with: { cluster: "${inputs.cluster}", allow_partial: true }
+    ifSkipped: >-
+      The run goes on to stop the nodes without this call, which is *the same full outage*. To leave the cluster open,
+      abort the run.
     help: *more
     meanwhile: *checklist
   - id: without_gate

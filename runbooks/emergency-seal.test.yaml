@@ -32,7 +32,6 @@ tests:
       - { at: measure, answer: seal everything }
       - { at: seal_all, by: [approver, second], approve: prod }
       - { at: "rounds[1].seal_again", by: [approver, second], approve: prod }
-      - { at: "rounds[1].seal_again", by: approver, markDone: vault-1 is switched off }
       - { at: "rounds[2].guard", skip: the investigation is done }
     expect:
       reaches:
@@ -455,11 +454,11 @@ tests:
   - name: a machine that is frozen is not taken for sealed
     cluster: { faults: [{ freeze: vault-2 }] }
     inputs: { reason: "" }
+    changes: [{ when: silent, do: [{ stop: vault-2 }] }]
     people:
       - { at: measure, skip: no time }
       - { at: reason, skip: no time }
       - { at: seal_all, by: [approver, second], approve: prod }
-      - { at: seal_all, by: approver, markDone: its machine is switched off }
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
@@ -536,7 +535,6 @@ tests:
       - { at: "rounds[0].seal_again", retry: true }
       - { at: "rounds[0].seal_again", by: [approver, second], approve: prod }
       - { at: "rounds[0].seal_again", by: [approver, second], approve: prod }
-      - { at: "rounds[0].seal_again", by: approver, markDone: vault-1 is switched off }
       - { at: "rounds[1].seal_again", by: [approver, second], approve: prod }
       - { at: "rounds[2].stop_again", skip: the machine cannot be reached }
     expect:
@@ -575,12 +573,11 @@ tests:
       says: ["A node came back three times"]
 
   - name: three times, and closed at the end
-    cluster: { faults: [{ seal: [vault-1, vault-2] }], seal: awskms }
+    cluster: { faults: [{ seal: [vault-0, vault-1, vault-2] }], seal: awskms }
     changes:
+      - { when: "rounds[0].guard", after: 5s, do: [{ stop: vault-0 }, { start: vault-0 }] }
       - { when: "rounds[2].stop_again", after: 5s, do: [{ stop: vault-0 }] }
     people:
-      - { at: holders, skip: no time }
-      - { at: stop_open, skip: the machine cannot be reached }
       - { at: "rounds[0].stop_again", skip: the machine cannot be reached }
       - { at: "rounds[1].stop_again", skip: the machine cannot be reached }
     expect:
@@ -641,7 +638,7 @@ tests:
 
   - name: HashiCorp's server with a frozen standby is sealed without a question, and its machine is looked at
     cluster: { product: vault, faults: [{ freeze: vault-2 }] }
-    changes: [{ when: stop_open, after: 5s, do: [{ stop: vault-1 }] }]
+    changes: [{ when: stop_open, after: 5s, do: [{ stop: vault-1 }] }, { when: silent, do: [{ stop: vault-2 }] }]
     people:
       - { at: measure, answer: seal everything }
       - { at: seal_all, by: [approver, second], approve: prod }
@@ -778,7 +775,6 @@ tests:
       - { at: scale_rest, retry: true }
       - { at: scale_rest, after: 2m, retry: true }
       - { at: scale_rest, by: [approver, second], approve: prod }
-      - { at: scale_rest, by: approver, markDone: the host of vault-0 is away }
       - { at: silent, confirm: true }
       - { at: "rounds[0].guard", skip: we open it now }
     expect:
@@ -1093,6 +1089,7 @@ tests:
     changes:
       - { when: stop_open, after: 5s, do: [{ stop: vault-1 }] }
       - { when: restarted, after: 3s, do: [{ start: vault-1 }] }
+      - { when: silent, do: [{ stop: vault-2 }] }
     people:
       - { at: measure, answer: seal everything }
       - { at: seal_all, by: [approver, second], approve: prod }
@@ -1104,3 +1101,97 @@ tests:
       gates: [{ step: seal_all, outcome: agreed }]
       outcome: resolved
       says: ["Unreachable: vault-2."]
+
+  - name: a seal that was rejected and skipped ends without an alarm
+    people:
+      - *everything
+      - { at: seal_all, by: approver, reject: false alarm }
+      - { at: seal_all, skip: it was rejected }
+      - { at: stop_open, skip: it was rejected }
+    expect:
+      reaches: [not_closed]
+      neverReaches: [opened, silent, sealed, rounds]
+      gates: [{ step: seal_all, outcome: rejected }]
+      failures: [{ step: seal_all, reason: refused }]
+      outcome: stopped
+      says: [Closing these nodes is a full outage, prod is not sealed]
+      cluster: { sealed: [] }
+
+  - name: a standby that people leave unsealed is not called unsealed again
+    cluster: { faults: [{ seal: [vault-1, vault-2] }] }
+    people: [{ at: holders, skip: no time }, { at: stop_open, skip: the machine cannot be reached }]
+    expect: { reaches: [not_closed], neverReaches: [opened, rounds], outcome: stopped }
+
+  - name: a node that was down opens while people are asked to stop it, and is closed in another round
+    cluster: { seal: awskms, faults: [{ stop: vault-2 }] }
+    changes:
+      - { when: silent, after: 5s, do: [{ start: vault-2 }] }
+      - { when: stop_open, after: 5s, do: [{ seal: vault-2 }] }
+    people: [*everything, &sealed { at: seal_all, by: [approver, second], approve: prod }, *end_watch]
+    expect:
+      reaches: [opened, stop_open]
+      calls: &two [vault.seal-cluster on vault-1, vault.seal-cluster on vault-0]
+      gates: &agreed [{ step: seal_all, outcome: agreed }]
+      outcome: resolved
+      says: ["The seal of prod is incomplete. Unsealed: vault-2"]
+
+  - name: a frozen node thaws while people close the last standby, and both are closed
+    cluster: { product: vault, faults: [{ freeze: vault-2 }] }
+    changes:
+      - { when: stop_open, after: 5s, do: [{ thaw: vault-2 }] }
+      - { when: opened, after: 5s, do: [{ seal: [vault-1, vault-2] }] }
+    people: [*everything, *sealed, *end_watch]
+    expect:
+      calls: [vault.seal-cluster on vault-0]
+      gates: *agreed
+      outcome: resolved
+      says: ["Unsealed: vault-1, vault-2"]
+
+  - name: a node that nobody stopped thaws during the watch, and nobody is blamed for entering key shares
+    cluster: { faults: [{ freeze: vault-2 }] }
+    changes: [{ when: "rounds[0].guard", after: 5s, do: [{ thaw: vault-2 }] }]
+    people: [*everything, *sealed, { at: silent, skip: later }, { at: "rounds[0].stop_again", abort: by hand }]
+    expect:
+      calls: *two
+      gates: *agreed
+      failures: [{ step: "rounds[0].election", reason: timeout }]
+      outcome: aborted
+      says: ["Unsealed on prod: vault-2"]
+      saysNot: [Unsealed again, who entered key shares]
+
+  - name: a leader that has just died is replaced before the seal
+    changes: [{ when: measure, do: [{ stop: vault-0 }] }]
+    people: [*everything, *sealed, { at: silent, confirm: true }, *end_watch]
+    expect: { calls: [vault.seal-cluster on vault-2, vault.seal-cluster on vault-1], gates: *agreed, outcome: resolved }
+
+  - name: a quorum that elects nobody is closed by hand
+    cluster: { faults: [{ sever: [vault-0, vault-1, vault-2] }] }
+    people: [{ at: holders, abort: it is over }]
+    expect: { failures: [{ step: elected, reason: timeout }], outcome: aborted }
+
+  - name: a reopening ends the watch
+    changes: [{ when: "rounds[0].guard", after: 5s, do: &reopening [{ otherRun: reopening }] }]
+    people: [*everything, *sealed]
+    expect: { calls: *three, gates: *agreed, outcome: resolved, says: [bob is reopening it in other-run] }
+
+  - name: a reopening withdraws the task to close a node
+    cluster: { product: vault }
+    changes: [{ when: stop_open, after: 5s, do: *reopening }]
+    people: [*everything, *sealed]
+    expect:
+      calls: [vault.seal-cluster on vault-0, vault.seal-cluster on vault-1]
+      gates: *agreed
+      outcome: stopped
+      says: [bob is reopening prod]
+
+  - name: a reopening withdraws the task to close a node that came back
+    changes:
+      - { when: "rounds[0].guard", after: 5s, do: [{ unseal: vault-0 }] }
+      - { when: "rounds[0].stop_again", after: 5s, do: *reopening }
+    people: [*everything, *sealed]
+    expect:
+      calls: *three
+      gates: *agreed
+      failures: [{ step: "rounds[0].election", reason: timeout }]
+      outcome: stopped
+      says: [bob is reopening prod]

@@ -46,7 +46,7 @@ reviewed: 2026-12-28
 drillEvery: 180d
 explicit: true
 foldChecks: true
-inCharge: { fromPhase: Seal, explains: [key-service-away, kms-key-disabled, seal-backend-fails] }
+inCharge: { procedure: sealing, fromPhase: Seal, explains: [key-service-away, kms-key-disabled, seal-backend-fails] }
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   reason: { type: string, default: "", description: "What happened? Approvers read this." }
@@ -84,16 +84,18 @@ steps:
       - ${statusCommand("")}
       - { only: hosts, run: '${stopCommand("")}' }
       - { only: kubernetes, run: '${deletePodCommand("")}' }
-  - point: after-seal
+  - { point: after-seal, when: "!is_untouched" }
   - use: emergency-seal.watch
     summary: While you investigate, watch for a node that comes back. If one does, seal or stop it again.
 onCancel:
   steps:
     - { id: left, title: Check every node, check: vault.open-nodes, fold: false }
     - id: unwatched
-      title: This run no longer watches
+      title: What is left
       say:
-        - If the cluster is to stay open, switch back on what you switched off, above all any KMS key.
+        - >-
+          If this run has closed a node, the seal stays in force until the runbook reopen-after-seal lifts it. If not,
+          switch back on what you switched off, above all any KMS key.
         - needs: block
           say: >-
             The quota sealwatch-emergency still slows down ${mounted.mount}, whose tokens stay valid. Once the way in is
@@ -133,3 +135,4 @@ names:
   # Raft may also have members that the configuration lacks.
   hides_nodes: '!no_pods && (steps.closed.blind_spot != "" || nodes.voters > steps.closed.expected)'
   at_zero: scaled || (has(steps.pods) && steps.pods.replicas == 0)
+  is_untouched: steps.closed.open && !has(steps.seal_all) && !scaled && !has(steps.stop_open)

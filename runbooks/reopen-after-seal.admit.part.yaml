@@ -56,6 +56,36 @@ steps:
               - Start with the most powerful secrets. Deleting one in Vault does not invalidate it.
               - Leases that expired during the seal are being revoked now, which takes a while.
               - From Vault 2.0, each key holder must log in to rekey. Lock the old keys away with their backups, or keep neither.
+          - id: stale
+            title: Could revoked tokens still work?
+            summary: Stop each node that may be unsealed and does not follow the leader. Revoked tokens still work there.
+            check: cluster.stale-nodes
+          - id: stop_stale
+            title: Stop ${steps.stale.nodes}
+            when: steps.stale.nodes.size() > 0
+            remedy: { kind: stop, node: "${steps.stale.nodes}", outage: true, despite: [all] }
+            manual:
+              - >-
+                *Revoked tokens may still work on ${steps.stale.nodes}.* A hung or cut-off node stays unsealed, and misses
+                the revocations. From each host's console, end the process (SIGKILL if frozen) or power the host off.
+              - { only: kubernetes, warning: "*Do not force-delete a Terminating pod*: its process keeps running." }
+            textFirst: true
+            commands:
+              - { only: kubernetes, run: "kubectl get pods -n ${k8s.namespace} -o wide" }
+              - else: ${stopCommand(steps.stale.nodes)}
+            labels: { done: I saw them stopped }
+            ifSkipped: The run ends, and clients stay locked out.
+          - id: none_stale
+            title: Check those nodes again
+            when: steps.stale.nodes.size() > 0
+            check: cluster.stale-nodes
+            expect: result.nodes.size() == 0
+            otherwise:
+              finish: stopped
+              say: >-
+                *Keep clients out*: revoked tokens may still work on ${result.nodes}. End the process there, and then
+                start this runbook again.
+              offer: self
           - id: let_in
             title: Let clients in again
             summary: Let clients in again, and resume what was paused. Take a snapshot.

@@ -19,8 +19,6 @@ steps:
         - What did they read?
         - Did they write policies, roles, auth methods, identities or audit devices?
         - Could they reach key shares or storage?
-
-        Then press "End the watch" in the emergency seal's run, which holds the lock.
     secrets: true
     commands:
       - sealwatch audit-log search --file AUDIT_LOG --paths

@@ -748,3 +748,54 @@ tests:
       failures: [{ step: by_sidecar, reason: timeout }]
       says: [normally unseals its pod]
       outcome: stopped
+
+  - name: clients stay out beside a frozen node that nobody stops
+    cluster: &frozen { faults: [{ freeze: vault-2 }] }
+    people:
+      - &found { at: findings, confirm: true }
+      - &no_storage { at: storage, answer: "no" }
+      - &cut_off { at: cut_off, confirm: true }
+      - &no_list { at: which_list, answer: none }
+      - &no_prefix { at: prefix, answer: none }
+      - &revoked { at: by_hand, confirm: true }
+      - &no_cause { at: full_cause, skip: its host is away }
+      - &go_on { at: full_go_on, answer: false }
+      - &changed { at: credentials, confirm: true }
+      - { at: stop_stale, skip: its host is away }
+    expect:
+      neverReaches: [let_in]
+      failures: &unreachable [{ step: "rest[0].its_seal", reason: timeout }]
+      outcome: stopped
+      says: [revoked tokens may still work on vault-2]
+
+  - name: an abort beside a frozen node does not say how to let clients in
+    cluster: *frozen
+    people: [*found, *no_storage, *cut_off, { at: which_list, abort: tomorrow }]
+    expect:
+      {
+        outcome: aborted,
+        says: [revoked tokens may still work on vault-2],
+        saysNot: ["To let clients in again, on every node"],
+      }
+
+  - name: clients come in once the frozen node is stopped
+    cluster: *frozen
+    changes: [{ when: stop_stale, do: [{ stop: vault-2 }] }]
+    people:
+      - *found
+      - *no_storage
+      - *cut_off
+      - *no_list
+      - *no_prefix
+      - *revoked
+      - *no_cause
+      - *go_on
+      - *changed
+      - { at: stop_stale, confirm: true }
+      - { at: let_in, confirm: true }
+    expect: { failures: *unreachable, outcome: stopped, says: [2 of 3 nodes are unsealed] }
+
+  - name: a new seal ends the reopening
+    changes: [{ when: "first[0].shares", after: 5s, do: [{ otherRun: sealing }] }]
+    people: [*found, *no_storage, *cut_off]
+    expect: { outcome: stopped, says: [bob is sealing prod again] }

@@ -25,19 +25,26 @@ inputs:
   cluster: { type: cluster, label: vault_cluster }
 steps:
   # No first-look: it would send sealwatch's token to a cluster that may not be safe yet, and delay the revocations.
-  - use: reopen-after-seal.prepare
-  - use: reopen-after-seal.quorum
-    summary: >-
-      Unseal only a quorum. With auto-unseal, enable the KMS key and restart the nodes. A StatefulSet at 0 is scaled up.
-    byHand: [{ only: shamir, run: '${unsealCommand("")}' }]
-  - use: reopen-after-seal.revoke
-    summary: >-
-      As soon as a node is active: revoke the attacker's tokens and leases. If they could read the storage, rotate the
-      encryption key.
-    byHand: ["${program} token revoke -accessor ACCESSOR"]
-  - use: reopen-after-seal.rest
-    summary: Unseal the other nodes.
-  - use: reopen-after-seal.admit
+  - id: unchallenged
+    stop:
+      check: run.superseded
+      with: { by: sealing }
+      when: result.found
+      say: ${result.leader} is sealing ${inputs.cluster} again in ${result.run_id}. Follow that run, and keep clients out.
+    steps:
+      - use: reopen-after-seal.prepare
+      - use: reopen-after-seal.quorum
+        summary: >-
+          Unseal only a quorum. With auto-unseal, enable the KMS key and restart the nodes. A StatefulSet at 0 is scaled up.
+        byHand: [{ only: shamir, run: '${unsealCommand("")}' }]
+      - use: reopen-after-seal.revoke
+        summary: >-
+          As soon as a node is active: revoke the attacker's tokens and leases. If they could read the storage, rotate the
+          encryption key.
+        byHand: ["${program} token revoke -accessor ACCESSOR"]
+      - use: reopen-after-seal.rest
+        summary: Unseal the other nodes.
+      - use: reopen-after-seal.admit
   - id: resume_operator
     title: Resume the operator
     when: resumes_by_hand
@@ -93,11 +100,17 @@ onCancel:
         - else: No node reports unsealed.
         - when: has(steps.scale_up) && !result.open
           say: But this run scaled the StatefulSet up, and with auto-unseal its pods unseal themselves.
+    - id: left_stale
+      title: Could revoked tokens still work?
+      when: has(k8s) && !clients_are_in
+      check: cluster.stale-nodes
     - id: still_cut_off
       title: Clients may still be locked out
-      when: has(k8s) && !clients_are_in
+      needs: left_stale
       say:
-        - only: kubernetes
+        - when: steps.left_stale.nodes.size() > 0
+          warning: "*Keep clients out*: revoked tokens may still work on ${steps.left_stale.nodes}."
+        - elseWhen: k8s.configured
           say: >-
             To let clients in again:
             `kubectl patch service -n ${k8s.namespace} NAME --type merge --patch '{"spec":{"selector":{"incident":null}}}'`

@@ -93,11 +93,13 @@ import { replication } from "./checks/replication.ts";
 import { restoreTarget } from "./checks/restore-target.ts";
 import { rootGeneration } from "./checks/root-generation.ts";
 import { runLatest } from "./checks/run-latest.ts";
+import { runSuperseded } from "./checks/run-superseded.ts";
 import { sealMigration } from "./checks/seal-migration.ts";
 import { sealStatus } from "./checks/seal-status.ts";
 import { readAccess } from "./checks/sealwatch-read-access.ts";
 import { serverLog } from "./checks/server-log.ts";
 import { stability } from "./checks/stability.ts";
+import { staleNodes } from "./checks/cluster-stale-nodes.ts";
 import { survivors } from "./checks/survivors.ts";
 import { token } from "./checks/token.ts";
 import { upgradeOrder } from "./checks/upgrade-order.ts";
@@ -175,10 +177,12 @@ const CHECKS = [
   replicationPeers,
   restoreTarget,
   runLatest,
+  runSuperseded,
   withBlindSpot(sealMigration),
   sealStatus,
   serverLog,
   stability,
+  staleNodes,
   survivors,
   token,
   upgradeOrder,

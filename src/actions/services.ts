@@ -1,3 +1,4 @@
+import type { RecordedRun } from "../diagnosis/advice/recorded-run.ts";
 import type { DrillRecord } from "../backup/drill/record.ts";
 import type { DrillResult } from "../backup/drill/result.ts";
 import type { LastGood, LastGoodSearch } from "../backup/last-good.ts";
@@ -300,6 +301,7 @@ export type ActionServices = {
   readonly readAccess?: ExamineReadAccess;
   readonly pause?: Pause;
   readonly runs?: RunHistory;
+  readonly openRuns?: (cluster: string, options: { readonly signal: AbortSignal }) => Promise<readonly RecordedRun[]>;
 };
 
 type MissingService = { readonly task: string; readonly lack: string; readonly advice: string };

@@ -14,7 +14,7 @@ import type { Exec, Investigations as InvestigationsConfig } from "../config/sec
 import { type SecretEnvironment } from "../lib/files/read-secret.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import type { RunStore } from "../runs/runner/ports.ts";
-import { createRunHistory } from "../runs/runner/run-history.ts";
+import { createOpenRuns, createRunHistory } from "../runs/runner/run-history.ts";
 import { createConnectPort, createHttpProbes } from "../web/server/probes.ts";
 import { openVerifier } from "./backup-proofs.ts";
 import { openDestinationClient } from "./backups.ts";
@@ -84,6 +84,7 @@ export function openActionServices(
           }),
       ...(config.investigations === undefined ? {} : { investigations: openInvestigations(config.investigations) }),
       runs: createRunHistory(runs),
+      openRuns: createOpenRuns(runs),
     },
     close: async () => {
       destinations.close();

@@ -30,6 +30,9 @@ export const REMEDY_CHECK = "cluster.remedy";
 /** The check by which a run gets the next step of a recovery. */
 export const NEXT_STEP_CHECK = "cluster.next-step";
 
+/** The check by which a reopening learns whether clients may come back. */
+export const STALE_NODES_CHECK = "cluster.stale-nodes";
+
 /** "Do not stop vault-0" */
 export function prohibitionOf({ kind, nodes }: Instruction): string {
   if (kind === "peers.json") return "Do not recover with peers.json";

@@ -1,5 +1,5 @@
 /** The kinds of procedure that a run in charge of a cluster can carry out. Runs store these names. */
-export const PROCEDURES = ["online", "outage", "reopening", "rollback", "rolling", "upgrade"] as const;
+export const PROCEDURES = ["online", "outage", "reopening", "rollback", "rolling", "sealing", "upgrade"] as const;
 
 export type Procedure = (typeof PROCEDURES)[number];
 
@@ -9,6 +9,7 @@ export const NODES_DOWN: Readonly<Record<Procedure, "none" | "one" | "all">> = {
   rolling: "one",
   upgrade: "one",
   outage: "all",
+  sealing: "all",
   reopening: "all",
   rollback: "all",
 };

@@ -156,6 +156,10 @@ export const Change = z
     kubernetes: KubernetesChange.optional().describe("Changes what the cluster's `kubernetes` has set."),
     drillLacks: z.string().min(1).optional().describe("Why no restore drill can run on the machine from now on."),
     lock: z.enum(["taken", "free"]).optional().describe("Another run takes the cluster's lock, or releases it."),
+    otherRun: z
+      .enum(["sealing", "reopening"])
+      .optional()
+      .describe("Another run takes charge with this procedure, as `run.superseded` finds it."),
     mount: z
       .string()
       .min(1)

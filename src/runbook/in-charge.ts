@@ -6,7 +6,7 @@ const Declaration = z.strictObject({
     .enum(PROCEDURES)
     .default("outage")
     .describe(
-      "`outage` may leave any node in any state. `reopening` also lifts a seal on purpose, and `rollback` goes back to the input `version`. `rolling` takes one node down at a time, and `upgrade` does that to install `version`. `online` leaves every node up.",
+      "`outage` may leave any node in any state. `sealing` closes the cluster until it is reopened, `reopening` lifts a seal on purpose, and `rollback` goes back to the input `version`. `rolling` takes one node down at a time, and `upgrade` does that to install `version`. `online` leaves every node up.",
     ),
   fromPhase: z.string().min(1).max(30).optional().describe("The phase at which it takes charge; default: at once."),
   explains: z

@@ -9,6 +9,8 @@ export const Label = z.string().min(1).max(75);
 
 const Flag = z.union([z.boolean(), z.string().min(1)], "true, false or a condition");
 
+const ifSkipped = Text.optional().describe("What follows if it is skipped; shown before a person confirms that.");
+
 export const stepDisplayKeys = {
   phase: z.string().min(1).max(30).optional().describe("Name of the phase on the card that begins with this step."),
   fold: z
@@ -25,7 +27,7 @@ export const manualDisplayKeys = {
     "True or a condition: people handle secrets, and are warned once not to paste them. Default: if a command asks for key shares.",
   ),
   rollback: Text.optional().describe("How to undo this step; shown in its help instead of the runbook's `rollback`."),
-  ifSkipped: Text.optional().describe("What follows if it is skipped; shown before a person confirms that."),
+  ifSkipped,
   labels: z
     .strictObject({
       done: Label.optional().describe('Replaces "Done".'),
@@ -50,6 +52,7 @@ export const askDisplayKeys = {
 
 export const doDisplayKeys = {
   meanwhile: Text.optional().describe("What to do while the gate waits for approval; shown below its buttons."),
+  ifSkipped,
 };
 
 export const runbookDisplayKeys = {

@@ -73,6 +73,7 @@ export function createFakeServices(calls: FakeCall[], hanging: boolean): ActionS
       last: async (_, __, { signal }) => await respond(signal, undefined),
       run: async (_, __, { signal }) => await respond(signal, { passed: true, stages: [], comparisons: [] }),
     },
+    openRuns: async (_, { signal }) => await respond(signal, []),
     runs: {
       of: async function* (_, { signal }) {
         yield await respond(signal, {

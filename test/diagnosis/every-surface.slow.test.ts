@@ -127,6 +127,18 @@ describeOnBoth(["vault", "openbao", "prometheus", "postgresql"], "a seal by a te
     }
 
     await Promise.all(fixture.cluster.nodes.map(async (node) => await restart(node)));
+    await seeEverywhere(fixture, /is unsealed, although prod is meant to be sealed/u);
+    const done = doneBy("alice");
+    await runDrill(
+      fixture,
+      { command: "runbook reopen-after-seal prod" },
+      {
+        ...Object.fromEntries(["findings", "cut_off", "by_hand", "credentials", "let_in"].map((step) => [step, done])),
+        storage: answeredBy("alice", "no"),
+        which_list: answeredBy("alice", "none"),
+        prefix: answeredBy("alice", "none"),
+      },
+    );
     await waitFor("the seal's end", async () => !(await fixture.scrape()).includes('operation="seal"') || undefined, {
       timeoutMs: 60_000,
     });

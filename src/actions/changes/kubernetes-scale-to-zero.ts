@@ -14,6 +14,9 @@ import {
 } from "../shared/kubernetes/workload.ts";
 import { kubectlCommand } from "../shared/manual-command.ts";
 
+/** A pod has 30 s to stop by default. One that is left after that is on a host that is down, or waits for such a pod. */
+const STOP_WITHIN_MS = 45_000;
+
 /**
  * Stops every node without calling Vault, so it works without a leader or a token. No action scales down to any other
  * number: raft would go on counting the missing pods as voters.
@@ -23,7 +26,12 @@ export const kubernetesScaleToZero = defineAction({
   summary: "Stop every node by scaling the StatefulSet to 0",
   danger: "destructive",
   effect: "once",
-  input: z.strictObject({}),
+  input: z.strictObject({
+    allow_partial: z
+      .boolean()
+      .optional()
+      .describe("The step also ends if pods are left after 45 s. The runbook must then have people stop those."),
+  }),
   output: z.object({ from: z.int().describe("How many replicas it had.") }),
   policy: [],
   grants: [],
@@ -59,7 +67,11 @@ export const kubernetesScaleToZero = defineAction({
       statefulSet: await workloadOf(context).statefulSet(context),
       replicas: 0,
     }),
-  probe: async (context) => await orUnknown(context, async () => await probePods(context)),
+  probe: async (context, { allow_partial: allowsPartial }, { at }) => {
+    const probe = await orUnknown(context, async () => await probePods(context));
+    const isOverdue = probe.verdict === "under-way" && context.clock.now() - at >= STOP_WITHIN_MS;
+    return allowsPartial === true && isOverdue ? { ...probe, verdict: "done" } : probe;
+  },
   verifyWithinMs: 120_000,
 });
 

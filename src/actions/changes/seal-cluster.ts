@@ -40,6 +40,12 @@ export const sealCluster = defineAction({
       .string()
       .min(1)
       .describe("The name of the run's cluster, so that it is part of what people approve. Any other is refused."),
+    allow_partial: z
+      .boolean()
+      .optional()
+      .describe(
+        "The step also ends if some nodes cannot be reached or sealed. The runbook must then have people stop those.",
+      ),
   }),
   output: z.object({
     nodes: z
@@ -83,9 +89,9 @@ export const sealCluster = defineAction({
     return { nodes, not_sealed: nodes.filter(({ result }) => result === "not-sealed").map(({ node }) => node) };
   },
   manualCommand: async (context) => await sealCommand(context),
-  probe: async (context, { cluster }) => {
+  probe: async (context, { cluster, allow_partial: allowsPartial = false }, attempt) => {
     requireNamedCluster(context, cluster, "check the seal of");
-    return await orUnknown(context, async () => await probeAllSeals(context));
+    return await orUnknown(context, async () => await probeAllSeals(context, { ...attempt, allowsPartial }));
   },
   verifyWithinMs: 30_000,
   performWithinMs: 4 * AUDITED_CALL_MS,

@@ -32,6 +32,7 @@ export const openNodes = defineCheck({
     open: z.boolean().describe("At least one node is unsealed, so a client with a token may get secrets."),
     open_nodes: z.array(z.string()).describe("The nodes that report being unsealed, leader or not."),
     shut: z.int().describe("How many nodes report being sealed or uninitialised."),
+    shut_nodes: z.array(z.string()).describe("The names of the nodes that `shut` counts."),
     silent: z
       .int()
       .describe(
@@ -61,6 +62,7 @@ export const openNodes = defineCheck({
       open: names("unsealed").length > 0,
       open_nodes: names("unsealed"),
       shut: names("sealed").length,
+      shut_nodes: names("sealed"),
       silent: names("unreachable").length,
       silent_nodes: names("unreachable"),
       expected: states.length,

@@ -5,7 +5,7 @@ import { stopwatch } from "../../lib/clock.ts";
 import { FailureError, toFailure, type Failure, type FailureReason } from "../../lib/failure.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
-import type { ActionContext, Precondition, Probe } from "../action.ts";
+import type { ActionContext, Precondition, Probe, ProbedAttempt } from "../action.ts";
 import { auditedCall, nodeRead, pause, unlessFailed } from "./calls.ts";
 import { describeHiddenNodes } from "./hidden-nodes.ts";
 import { readLeaderReports, leaderNamedBy, readNodeStates, type NodeReading } from "./nodes.ts";
@@ -148,11 +148,27 @@ type NodeSealState = {
  *
  * HashiCorp Vault seals only leaders, and its standbys serve nothing without one. There the call is done once the
  * cluster has stopped.
+ *
+ * With `allowsPartial`, the call is done once it has closed a node and can reach no leader. Waiting for the other nodes
+ * would only delay the people who stop them.
  */
-export async function probeAllSeals(context: ActionContext): Promise<Probe> {
+export async function probeAllSeals(
+  context: ActionContext,
+  { allowsPartial, isAnswered = false }: { readonly allowsPartial: boolean } & Pick<ProbedAttempt, "isAnswered">,
+): Promise<Probe> {
   const { cluster } = context;
   await cluster.identity(nodeRead(context));
   const states = await Promise.all(cluster.nodes.map(async (node) => await readSealState(context, node)));
+  const probe = await evaluateSeals(context, states);
+  if (!allowsPartial || probe.verdict !== "unknown") return probe;
+  // A load balancer may route to no sealed node, and OpenBao may exit when it is sealed.
+  const hasClosed = isAnswered || states.some(({ state }) => state === "sealed");
+  const hasLeader = states.some(({ state }) => state === "unsealed") && (await readActiveIfAny(context)) !== undefined;
+  return hasClosed && !hasLeader ? { ...probe, verdict: "done" } : probe;
+}
+
+async function evaluateSeals(context: ActionContext, states: readonly NodeSealState[]): Promise<Probe> {
+  const { cluster } = context;
   const summary = states.map(({ name, state }) => `${name} ${SEAL_STATE_LABELS[state]}`).join(", ");
   const open = states.filter(({ state }) => state === "unsealed");
   if (describeHiddenNodes(cluster) !== "")

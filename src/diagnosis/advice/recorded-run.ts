@@ -21,7 +21,29 @@ export type RecordedRun = {
   readonly recovery?: { readonly session: string; readonly at: Timestamp } | undefined;
   /** The run's calls, except those that certainly had no effect. */
   readonly calls: readonly RecordedCall[];
+  /** What the run has seen of the nodes' seals, and what people have confirmed there. */
+  readonly sightings?: readonly Sighting[];
+  /** When people began to close nodes by hand, or the run began to watch a cluster that was closed already. */
+  readonly sealedByHandAt?: Timestamp | undefined;
+  /** The run has found no node left on which a revoked token could work. */
+  readonly mayAdmitClients?: boolean;
 };
+
+export const SEALING_ACTIONS: ReadonlySet<string> = new Set([
+  "vault.seal-cluster",
+  "vault.seal-node",
+  "kubernetes.scale-to-zero",
+]);
+
+export const Sighting = z.object({
+  /** Absent for every node, including those that sealwatch cannot see. */
+  node: z.string().optional(),
+  /** A `running` node is unsealed, or may be. */
+  state: z.enum(["running", "sealed", "stopped"]),
+  at: z.number(),
+});
+
+export type Sighting = z.infer<typeof Sighting>;
 
 export const RunInCharge = z.object({
   run: z.string(),
@@ -35,6 +57,10 @@ export const RunInCharge = z.object({
   /** The title of the run's current step. */
   task: z.string(),
   status: z.enum(["open", "approval", "paused", "failed"]),
+  /** The step has `failed` because nobody knows whether its call took effect. It cannot be skipped. */
+  isOutcomeUnknown: z.boolean().optional(),
+  /** The run is still in the first of its runbook's phases. */
+  isPreparing: z.boolean().optional(),
   /** When the run's last step began, or a person last acted on the run. */
   activeAt: z.number(),
   /** The nodes that the run works on; absent if the run has not named them. */

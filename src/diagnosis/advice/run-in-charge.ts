@@ -5,6 +5,7 @@ import type { Evaluation, FoundProblem } from "../evaluation/evaluation.ts";
 import { canExplain } from "../evaluation/explained-problems.ts";
 import { isNodeUnsealed, type Operations } from "../facts/operations.ts";
 import {
+  incompleteSealSentence,
   SEALED_ON_PURPOSE,
   sealsInForce,
   sealSentence,
@@ -38,11 +39,13 @@ const STATUS_PHRASES: Readonly<Record<RunInCharge["status"], string>> = {
 export function chargeSentence(operations: Operations | undefined, now: Timestamp): string | undefined {
   const { inCharge, unread } = operations ?? {};
   if (inCharge === undefined) return undefined;
-  const { run, leader, title, task, status, activeAt } = inCharge;
-  const named = `${leader} leads "${title}" (${run}), which ${STATUS_PHRASES[status]} "${task}".`;
+  const { run, leader, title, task, status, activeAt, isOutcomeUnknown } = inCharge;
+  const phrase = isOutcomeUnknown === true ? "cannot tell the result of" : STATUS_PHRASES[status];
+  const named = `${leader} leads "${title}" (${run}), which ${phrase} "${task}".`;
   if (unread !== undefined) return `${named} That may be out of date: sealwatch cannot read its runs.`;
   if (now - activeAt >= IDLE_MS)
     return `${named} Nobody has acted on it since ${timeOf(activeAt, now)}. Ask ${leader}, then take it over or abort it.`;
+  if (isOutcomeUnknown === true) return `${named} An approver must find out whether it took effect, and answer there.`;
   return status === "failed" ? `${named} Retry or skip that step there, or abort the run.` : named;
 }
 
@@ -50,7 +53,8 @@ export function chargeSentence(operations: Operations | undefined, now: Timestam
 export function operationSentences(operations: Operations | undefined, now: Timestamp): readonly string[] {
   const { upgrade } = operations ?? {};
   const run = chargeSentence(operations, now) ?? (upgrade && upgradeSentence(upgrade, now));
-  return [...sealsInForce(operations).map((seal) => sealSentence(seal, now)), ...(run === undefined ? [] : [run])];
+  const seals = sealsInForce(operations).map((seal) => sealSentence(seal, now));
+  return [incompleteSealSentence(operations), ...seals, run].filter((sentence) => sentence !== undefined);
 }
 
 /** The message for people who started another run while a run is in charge; empty if no run is in charge. */

@@ -5,7 +5,8 @@ import { byReach, type Procedure } from "../../lib/procedure.ts";
 import { defineFact, type FactReads } from "./fact.ts";
 import { viewOf } from "../observation/leader-status.ts";
 import type { NodeView } from "../observation/observation.ts";
-import { RunInCharge, type RecordedRun } from "../advice/recorded-run.ts";
+import { RunInCharge, SEALING_ACTIONS, type RecordedRun } from "../advice/recorded-run.ts";
+import { SealCoverage, updateCoverage } from "./seal-coverage.ts";
 
 const Operation = z.object({ run: z.string(), by: z.string(), at: z.number() });
 
@@ -16,7 +17,17 @@ const Seal = Operation.extend({
   node: z.string().optional(),
   until: z.number(),
   /** The open run that leads people through unsealing. */
-  reopening: Operation.optional(),
+  reopening: Operation.extend({
+    /** `preparing`: clients may not be locked out yet. `active`: it has unsealed a quorum, and a node is active. */
+    stage: z.enum(["preparing", "unsealing", "active"]).optional(),
+  }).optional(),
+  /**
+   * `emergency`: the seal has closed a node to lock an attacker out, and only a reopening ends it. `rollback`: the nodes
+   * were only stopped to replace their data.
+   */
+  purpose: z.enum(["emergency", "rollback"]).optional(),
+  /** sealwatch made no call: people closed the nodes. */
+  isByHand: z.boolean().optional(),
 });
 
 export type Seal = z.infer<typeof Seal>;
@@ -26,6 +37,8 @@ export const Operations = z.object({
   seals: z.array(Seal),
   /** The ids of seals that have ended, but whose run is still being read. */
   lifted: z.array(z.string()),
+  /** Set while the cluster is being sealed, is sealed or is being reopened. */
+  sealCoverage: SealCoverage.optional(),
   upgrade: Operation.extend({
     version: z.string().optional(),
     isVersionRequired: z.boolean().optional(),
@@ -45,7 +58,6 @@ export type Operations = z.infer<typeof Operations>;
 type ObservationWithLeader = FactReads["observation"];
 
 const NONE: Operations = { seals: [], lifted: [], readAt: 0 };
-const SEALING: ReadonlySet<string> = new Set(["vault.seal-cluster", "vault.seal-node", "kubernetes.scale-to-zero"]);
 
 /** Runs are read from this much earlier, because another process with a different clock may have recorded a run. */
 const OVERLAP_MS = 600_000;
@@ -55,13 +67,16 @@ export const operations = defineFact<Operations>({
   policy: [],
   read: async ({ observation, runs }, before) => {
     const last = before?.value ?? NONE;
-    const since = areAllUnsealed(observation) ? observation.at : Math.min(last.readAt, observation.at);
+    const isQuiet = areAllUnsealed(observation) && last.seals.length === 0;
+    const since = isQuiet ? observation.at : Math.min(last.readAt, observation.at);
     try {
       return updateOperations(observation, (await runs?.(since - OVERLAP_MS)) ?? [], last);
     } catch (error) {
       const endedSeals = last.seals.filter((seal) => isUnsealedAgain(seal, observation, true));
       const seals = last.seals.filter((seal) => !endedSeals.includes(seal));
-      return { ...last, seals, lifted: [...last.lifted, ...endedSeals.map(idOf)], unread: toFailure(error).message };
+      const lifted = [...last.lifted, ...endedSeals.map(idOf)];
+      const sealCoverage = last.sealCoverage && updateCoverage(observation, last.sealCoverage.sightings);
+      return { ...last, seals, lifted, sealCoverage, unread: toFailure(error).message };
     }
   },
 });
@@ -71,10 +86,10 @@ function updateOperations(
   runs: readonly RecordedRun[],
   last: Operations,
 ): Operations {
-  const recorded = runs.flatMap(sealsOf);
+  const recorded = runs.flatMap((run) => sealsOf(run, last));
   const older = last.seals.filter((seal) => runs.every(({ id }) => id !== seal.run));
   const open = runs.filter(({ outcome }) => outcome === "");
-  const seals = [...recorded, ...older]
+  const standing = [...recorded, ...older]
     .filter((seal) => !last.lifted.includes(idOf(seal)) && !runs.some((run) => hasLifted(run, seal)))
     .filter(
       (seal) =>
@@ -83,8 +98,10 @@ function updateOperations(
           observation,
           open.some(({ id }) => id === seal.run),
         ),
-    )
-    .map((seal) => ({ ...seal, reopening: operationOf(open.find((run) => reopens(run, seal))) }))
+    );
+  const seals = standing
+    .filter((seal) => !continuesSeal(seal, standing))
+    .map((seal) => ({ ...seal, reopening: reopeningOf(seal, open, observation) }))
     .toSorted((left, right) => right.at - left.at);
   const lifted = recorded.map(idOf).filter((id) => seals.every((seal) => idOf(seal) !== id));
   const upgrading = open.find((run) => hasEntered(run, "upgrade") || hasEntered(run, "rollback"));
@@ -92,6 +109,7 @@ function updateOperations(
   return {
     seals,
     lifted,
+    sealCoverage: coverageOf(observation, runs, seals, last),
     upgrade: upgrade && {
       ...upgrade,
       version: upgrading?.version,
@@ -119,8 +137,49 @@ function updateRecovery(
   return { run, session, status: isOver ? "over" : "ended" };
 }
 
-function sealsOf({ id: run, startedBy: by, calls }: RecordedRun): readonly Seal[] {
-  return calls.filter(({ action }) => SEALING.has(action)).map(({ node, at, until }) => ({ run, by, at, node, until }));
+function sealsOf(recorded: RecordedRun, last: Operations): readonly Seal[] {
+  const { id: run, startedBy: by, calls, sealedByHandAt: since } = recorded;
+  const called = calls
+    .filter(({ action }) => SEALING_ACTIONS.has(action))
+    .map(({ node, at, until }): Seal => ({ run, by, at, node, until }));
+  if (hasEntered(recorded, "rollback")) return called.map((seal) => ({ ...seal, purpose: "rollback" }));
+  if (!hasEntered(recorded, "sealing")) return called;
+  if (called.length === 0 && since !== undefined)
+    return [{ run, by, at: since, until: since, purpose: "emergency", isByHand: true }];
+  const sightings = [...(recorded.sightings ?? []), ...(last.sealCoverage?.sightings ?? [])];
+  const hasHeld = (seal: Seal): boolean =>
+    last.seals.some((known) => idOf(known) === idOf(seal) && known.purpose === "emergency") ||
+    sightings.some(({ state, at }) => state !== "running" && at >= seal.at);
+  return called.map((seal) => (seal.node === undefined && hasHeld(seal) ? { ...seal, purpose: "emergency" } : seal));
+}
+
+/** A run that only resumes the watch of an earlier seal, or closes a node that was left, has not sealed the cluster. */
+function continuesSeal({ isByHand, at }: Seal, seals: readonly Seal[]): boolean {
+  return isByHand === true && seals.some((other) => other.purpose === "emergency" && other.at < at);
+}
+
+function reopeningOf(seal: Seal, open: readonly RecordedRun[], observation: ObservationWithLeader): Seal["reopening"] {
+  const run = open.find((each) => reopens(each, seal));
+  const reopening = operationOf(run);
+  if (run?.charge?.isPreparing === true) return reopening && { ...reopening, stage: "preparing" };
+  return reopening && { ...reopening, stage: observation.leaderStatus.by === "itself" ? "active" : "unsealing" };
+}
+
+function coverageOf(
+  observation: ObservationWithLeader,
+  runs: readonly RecordedRun[],
+  seals: readonly Seal[],
+  last: Operations,
+): SealCoverage | undefined {
+  const since = Math.min(
+    ...seals.filter(({ node }) => node === undefined).map(({ at }) => at),
+    ...runs
+      .filter((run) => run.outcome === "" && (hasEntered(run, "sealing") || hasEntered(run, "reopening")))
+      .map(({ startedAt }) => startedAt),
+  );
+  if (since === Infinity) return undefined;
+  const ofRuns = runs.flatMap(({ sightings = [] }) => sightings).filter(({ at }) => at >= since);
+  return updateCoverage(observation, [...(last.sealCoverage?.sightings ?? []), ...ofRuns]);
 }
 
 function idOf({ run, at }: Seal): string {
@@ -157,17 +216,24 @@ function reopens({ id, procedures }: RecordedRun, seal: Seal): boolean {
 }
 
 function hasLifted(run: RecordedRun, seal: Seal): boolean {
+  if (seal.purpose === "emergency")
+    return reopens(run, seal) && (run.outcome === "resolved" || run.mayAdmitClients === true);
   const isScaledUp = run.calls.some(({ action, at }) => action === "kubernetes.scale-up" && at >= seal.at);
   return (isScaledUp && seal.node === undefined) || (run.outcome === "resolved" && reopens(run, seal));
 }
 
 /**
  * An unsealed node does not end the seal of a cluster, because Vault cannot seal its last standbys. A leader that the
- * sealing call missed does not end it either, while the sealing run is still open.
+ * sealing call missed does not end it either, while the sealing run is still open. Nothing that the nodes do ends an
+ * emergency seal: a supervisor or the attacker may have unsealed them.
  */
-function isUnsealedAgain({ node, until }: Seal, observation: ObservationWithLeader, isRunOpen: boolean): boolean {
+function isUnsealedAgain(
+  { node, until, purpose }: Seal,
+  observation: ObservationWithLeader,
+  isRunOpen: boolean,
+): boolean {
   const { at, nodes, leaderStatus } = observation;
-  if (at < until) return false;
+  if (at < until || purpose === "emergency") return false;
   if (node !== undefined)
     return areAllUnsealed(observation) || nodes.some((view) => view.name === node && isNodeUnsealed(view));
   if (leaderStatus.by !== "itself") return false;

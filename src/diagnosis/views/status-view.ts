@@ -21,13 +21,14 @@ import {
 } from "../advice/next-action.ts";
 import { buildNodeViews, type NodeStatusView } from "./node-status-view.ts";
 import { objectToOldData } from "../guards/old-data.ts";
-import { SEALED_ON_PURPOSE, upgradeSentence } from "../evaluation/intentional-seal.ts";
+import { isGapInSeal, SEALED_ON_PURPOSE, upgradeSentence } from "../evaluation/intentional-seal.ts";
 import { REMEDY_LABELS } from "../evaluation/problem.ts";
 import { PROBLEMS } from "../problems/index.ts";
 import { bansOf, listProhibitions, prohibitions, type Prohibition } from "../guards/prohibitions.ts";
 import { currentStep } from "../recovery/current-step.ts";
 import { orderedKind } from "../recovery/wording.ts";
 import { deferToRunInCharge } from "../advice/run-in-charge.ts";
+import { sealGapAction } from "../advice/seal-gap.ts";
 import { isMidRecovery } from "../guards/safe-advice.ts";
 
 export type { NodeStatusView };
@@ -155,7 +156,8 @@ function buildAdvice(
   const present = onThisStorage(evaluation, [...problems, ...consequences]).map((each) =>
     withoutStepBan(each, orderedKind(step)),
   );
-  const next = buildNextAction(evaluation, step, listProhibitions(present), isAlerting);
+  const bans = listProhibitions(present);
+  const next = sealGapAction(evaluation, bans) ?? buildNextAction(evaluation, step, bans, isAlerting);
   const views = problems.map((problem) => {
     const view = buildProblemView(problem, at);
     return problem.isExplained === true ? { ...view, isCovered: problem.isExplained } : deferTo(next, view);
@@ -168,7 +170,7 @@ function buildAdvice(
     next: next && withLogQuotes(next, logQuotes, evaluation.logs?.standing),
     ...(logQuotes && { logQuotes }),
     doNot: prohibitions(present),
-    prohibitions: listProhibitions(present),
+    prohibitions: bans,
     hasOldData: isMidRecovery(evaluation) || nodes.some(({ name }) => objectToOldData(evaluation, name) !== undefined),
   };
 }
@@ -189,7 +191,7 @@ function deferTo(next: NextAction | undefined, problem: ProblemView): ProblemVie
 
 /** The problem that is shown above the next action. */
 export function leadProblem({ problems, next }: Pick<ClusterStatusView, "problems" | "next">): ProblemView | undefined {
-  const covered = problems.filter(({ isCovered }) => isCovered);
+  const covered = problems.filter((problem) => problem.isCovered === true || isGapInSeal(problem));
   const ofStep = covered.find(({ isExplained }) => isExplained !== true);
   return covered.find(({ name }) => name === next?.problem) ?? ofStep ?? covered[0];
 }

@@ -4,6 +4,7 @@ import { withSources } from "../../app/open-diagnosis.ts";
 import { createDiagnosis } from "../../diagnosis/diagnosis.ts";
 import type { RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
+import type { Procedure } from "../../lib/procedure.ts";
 import { chargeDeclarationOf } from "../../runbook/in-charge.ts";
 import { createRecordedRuns } from "../../runs/runner/recorded-runs.ts";
 import type { ClusterSetting } from "../cluster-setting.ts";
@@ -49,5 +50,16 @@ export function simulatedDiagnosis(
     const { caller } = cluster.state.system;
     return caller === undefined ? evaluation : { ...evaluation, audit: simulatedAudit(caller, name, time.clock) };
   };
-  return diagnosisServices({ ...diagnosis, poll }, time.clock);
+  const openRuns = async (): Promise<readonly RecordedRun[]> => {
+    const procedure = cluster.otherRun();
+    const own = await read(store.runs, name, Infinity);
+    return procedure === undefined ? own : [...own, laterRun(procedure, time.clock.now())];
+  };
+  return { ...diagnosisServices({ ...diagnosis, poll }, time.clock), openRuns };
+}
+
+function laterRun(procedure: Procedure, at: Timestamp): RecordedRun {
+  const charge = { procedure, explains: [], title: procedure, leader: "bob", task: "", since: at, activeAt: at };
+  const run = { id: "other-run", startedBy: "bob", startedAt: at, outcome: "", calls: [] };
+  return { ...run, procedures: [{ procedure, at }], charge: { ...charge, status: "open" } };
 }

@@ -33,6 +33,7 @@ export type ExtraFaults = {
   delivery?: Change["delivery"];
   drillLacks?: string;
   ownToken?: OwnTokenSetting;
+  otherRun?: Change["otherRun"];
 };
 
 export async function applyChange(simulation: Simulation, change: Change, extra: ExtraFaults): Promise<void> {
@@ -54,6 +55,7 @@ export async function applyChange(simulation: Simulation, change: Change, extra:
 function changeTokens(simulation: Simulation, change: Change, extra: ExtraFaults): void {
   const { access } = simulation;
   if (change.rootToken !== undefined) takeRootTokenStep(simulation.state, access, change.rootToken);
+  if (change.otherRun !== undefined) extra.otherRun = change.otherRun;
   if (change.ownToken !== undefined) changeOwnToken(simulation, change.ownToken, extra);
   if (change.deny !== undefined) access.grant(TOKENS[change.deny], []);
 }

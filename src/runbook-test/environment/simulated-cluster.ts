@@ -45,6 +45,7 @@ export type InProcessCluster = {
   readonly kubernetes: TestKubernetes | undefined;
   readonly drillLacks: () => readonly string[];
   readonly ownToken: () => OwnTokenSetting;
+  readonly otherRun: () => ExtraFaults["otherRun"];
   readonly now: () => FinalClusterState;
   /** The actual state, whatever the nodes report. `now` brings it up to date. */
   readonly state: Simulation["state"];
@@ -100,15 +101,20 @@ export function createInProcessCluster(setting: ClusterSetting, clock: Clock): I
     kmsKey: () => extra.kmsKey,
     drillLacks: () => (extra.drillLacks === undefined ? [] : [extra.drillLacks]),
     ownToken: () => extra.ownToken ?? {},
+    otherRun: () => extra.otherRun,
     permit: simulation.access.grant,
     now: () => {
       present();
-      return {
-        leader: state.leader ?? "none",
-        members: state.members.map(({ raftNodeId }) => raftNodeId).sort(),
-        sealed: state.nodes.flatMap(({ name, sealed }) => (sealed ? [name] : [])).sort(),
-      };
+      return finalStateOf(state);
     },
+  };
+}
+
+function finalStateOf({ leader, members, nodes }: Simulation["state"]): FinalClusterState {
+  return {
+    leader: leader ?? "none",
+    members: members.map(({ raftNodeId }) => raftNodeId).sort(),
+    sealed: nodes.flatMap(({ name, sealed }) => (sealed ? [name] : [])).sort(),
   };
 }
 

@@ -3,7 +3,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { byReach } from "../../lib/procedure.ts";
 import { chargeDeclarationOf } from "../../runbook/in-charge.ts";
 import type { Runbook } from "../../runbook/schema.ts";
-import { childPath, firstStepOfPhase, plainPath, stepAtPath } from "../../runbook/steps.ts";
+import { childPath, firstStepOfPhase, ownSteps, plainPath, stepAtPath } from "../../runbook/steps.ts";
 import type { RunEvent } from "../engine/events.ts";
 import { replay } from "../engine/evolve.ts";
 import { isByHand } from "../engine/fallback.ts";
@@ -34,6 +34,7 @@ export function recordedChargeOf(events: readonly RunEvent[], run: Run = replay(
     leader: run.assignee.name,
     task: (task?.title ?? "Verify the result").replaceAll("`", ""),
     status: isWithdrawn(phase) ? "paused" : isByHand(run) ? "open" : (STATUSES[phase.name] ?? "open"),
+    ...(phase.name === "unknown" && { isOutcomeUnknown: true }),
     activeAt: events.findLast(isActivity)?.at ?? run.startedAt,
     nodes: nodesAtWork(events),
   };
@@ -54,15 +55,21 @@ function runningRunbooks(run: OpenRun): readonly RunningRunbook[] {
 function chargeTakenBy(
   { steps }: OpenRun,
   { runbook, path, at }: RunningRunbook,
-): Pick<RecordedCharge, "procedure" | "explains" | "since"> | undefined {
+): Pick<RecordedCharge, "procedure" | "explains" | "since" | "isPreparing"> | undefined {
   const declaration = chargeDeclarationOf(runbook);
   if (declaration === undefined) return undefined;
   const { procedure, fromPhase, explains = [] } = declaration;
-  const first = fromPhase === undefined ? undefined : firstStepOfPhase(runbook, fromPhase);
-  if (first === undefined) return { procedure, explains, since: at };
-  const wanted = path === undefined ? first.id : childPath(path, first.id);
-  const reached = steps.find(({ id, status }) => plainPath(id) === wanted && status !== "pending");
-  return reached && { procedure, explains, since: reached.startedAt ?? reached.endedAt ?? at };
+  const startOf = (phase: string | undefined): Timestamp | undefined => {
+    const first = phase === undefined ? undefined : firstStepOfPhase(runbook, phase);
+    if (first === undefined) return at;
+    const wanted = path === undefined ? first.id : childPath(path, first.id);
+    const reached = steps.find(({ id, status }) => plainPath(id) === wanted && status !== "pending");
+    return reached && (reached.startedAt ?? reached.endedAt ?? at);
+  };
+  const since = startOf(fromPhase);
+  if (since === undefined) return undefined;
+  const [, second] = new Set(ownSteps(runbook).flatMap(({ step }) => step.phase ?? []));
+  return { procedure, explains, since, ...(startOf(second) === undefined && { isPreparing: true }) };
 }
 
 function isActivity(event: RunEvent): boolean {

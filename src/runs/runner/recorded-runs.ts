@@ -8,6 +8,7 @@ import { replay } from "../engine/evolve.ts";
 import type { Run } from "../engine/run.ts";
 import type { ListedRun, RunStore } from "./ports.ts";
 import { recordedChargeOf } from "./recorded-charge.ts";
+import { recordedSealOf } from "./recorded-seal.ts";
 
 /** The limit applies separately to a cluster's open runs and to its finished runs. */
 const MAX_RUNS = 200;
@@ -30,7 +31,7 @@ export function createRecordedRuns(): (
   return async (store, cluster, since) => {
     // List the open runs first, so that a run that ends between the two queries is in both lists instead of neither.
     const open = await store.list({ cluster, open: true, limit: MAX_RUNS });
-    const finished = await store.list({ cluster, open: false, limit: MAX_RUNS });
+    const finished = since === Infinity ? [] : await store.list({ cluster, open: false, limit: MAX_RUNS });
     const known = new Map<string, CachedRun>();
     for (const listed of [...open, ...finished]) {
       const { id, version, summary } = listed;
@@ -84,6 +85,7 @@ function recordOf(
     charge: open !== undefined && procedures.length > 0 ? recordedChargeOf(events, open) : undefined,
     ...(typeof version === "string" && { version, isVersionRequired: results.some(requiresVersion) }),
     recovery: recoveryOf(events),
+    ...recordedSealOf(events),
     calls: events.flatMap((event, index) =>
       event.type === "StepAttempted" ? callOf(event, events.slice(index + 1)) : [],
     ),

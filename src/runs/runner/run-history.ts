@@ -1,6 +1,7 @@
-import type { PastRun, RunHistory } from "../../actions/services.ts";
+import type { ActionServices, PastRun, RunHistory } from "../../actions/services.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { ListedRun, RunStore, StoredEvent } from "./ports.ts";
+import { createRecordedRuns } from "./recorded-runs.ts";
 
 /** Only the newest 200 runs of a runbook on a cluster are searched. */
 const MAX_RUNS = 200;
@@ -15,6 +16,14 @@ export function createRunHistory(store: Pick<RunStore, "list" | "read">): RunHis
         if (run !== undefined) yield run;
       }
     },
+  };
+}
+
+export function createOpenRuns(store: Pick<RunStore, "list" | "read">): NonNullable<ActionServices["openRuns"]> {
+  const read = createRecordedRuns();
+  return async (cluster, { signal }) => {
+    if (signal.aborted) throw aborted(cluster, "any runbook");
+    return await read(store, cluster, Infinity);
   };
 }
 

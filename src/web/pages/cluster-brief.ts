@@ -1,5 +1,6 @@
 import { RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
 import { briefQuotes, quotesAbove } from "../../lib/select-quotes.ts";
+import { isGapInSeal, SEALED_ON_PURPOSE } from "../../diagnosis/evaluation/intentional-seal.ts";
 import { replacesRunbook } from "../../diagnosis/views/charge-view.ts";
 import type { NextAction } from "../../diagnosis/advice/next-action.ts";
 import { actionFor, leadProblem, type ClusterStatusView, type ProblemView } from "../../diagnosis/views/status-view.ts";
@@ -43,9 +44,9 @@ export function clusterBrief(clusters: readonly ClusterPanelData[], reader: Read
   const state = html`<p id="state">${all.slice(0, MAX_CLUSTERS).map((view) => html`<b>${view.cluster}</b> ${stateChip(view)} `)}${all.length > MAX_CLUSTERS && `and ${all.length - MAX_CLUSTERS} more`}</p>
     ${problem && html`<p><b>${inline(problem.says)}</b>${problems.length > 1 && html` <span class="soft">And ${problems.length - 1} more below.</span>`}</p>`}
     ${notice !== undefined && html`<p>${notice}</p>`}
-    ${next && briefAction(next, subject)}`;
+    ${next && !(next.problem === SEALED_ON_PURPOSE && startsHere(next, subject)) && briefAction(next, subject)}`;
   const isReplaced = all.length === 1 && replacesRunbook(worst, subject.runbook);
-  return { state, next, forbidden: all.flatMap(forbiddenRemedies), isReplaced };
+  return { state, next, forbidden: all.flatMap((view) => forbiddenRemedies(view, subject)), isReplaced };
 }
 
 function briefAction(next: NextAction, subject: Subject): Html {
@@ -67,15 +68,19 @@ function startsHere(next: NextAction, { runbook }: Subject): boolean {
 
 const KEEP_DATA = FORBIDDABLE_REMEDIES.filter(keepsData);
 
-function forbiddenRemedies({ prohibitions, hasOldData, next }: ClusterStatusView): readonly ForbiddableRemedy[] {
+function forbiddenRemedies(view: ClusterStatusView, { runbook }: Subject): readonly ForbiddableRemedy[] {
+  const { problems, prohibitions, hasOldData, next } = view;
   if (next?.isRunInCharge === true) return [...KEEP_DATA, "remove", "peers.json"];
-  return [...prohibitions.flatMap(({ remedies }) => remedies), ...(hasOldData === true ? KEEP_DATA : [])];
+  // An intentional seal does not forbid the procedure that lifts it.
+  const liftsSeal = problems.some((each) => each.name === SEALED_ON_PURPOSE && each.runbook === runbook);
+  const banned = prohibitions.flatMap(({ remedies }) => remedies).filter((each) => !(liftsSeal && each === "unseal"));
+  return [...banned, ...(hasOldData === true ? KEEP_DATA : [])];
 }
 
 /** The page's own problem, unless the cluster was sealed on purpose or another problem is more severe. */
 function mainProblem({ problems, condition }: ClusterStatusView, { runbook, node }: Subject): ProblemView | undefined {
   const [first] = problems;
-  if (first?.runbook === "reopen-after-seal") return first;
+  if (first !== undefined && (first.name === SEALED_ON_PURPOSE || isGapInSeal(first))) return first;
   const own = problems.filter((each) => each.runbook === runbook && each.severity === first?.severity);
   const other = first?.isMaintenance === true ? (problems.find(({ isLead }) => isLead) ?? first) : first;
   return own.find((each) => each.node === node) ?? own[0] ?? (condition === "Healthy" ? undefined : other);

@@ -8,7 +8,15 @@ describe("vault.open-nodes", () => {
     {
       name: "a standby that nobody leads",
       states: ["standby", "sealed", "sealed"],
-      gives: { open: true, open_nodes: ["vault-0"], shut: 2, silent: 0, silent_nodes: [], expected: 3 },
+      gives: {
+        open: true,
+        open_nodes: ["vault-0"],
+        shut: 2,
+        shut_nodes: ["vault-1", "vault-2"],
+        silent: 0,
+        silent_nodes: [],
+        expected: 3,
+      },
     },
     {
       name: "an open node beside one that gives no answer",
@@ -17,6 +25,7 @@ describe("vault.open-nodes", () => {
         open: true,
         open_nodes: ["vault-2"],
         shut: 0,
+        shut_nodes: [],
         silent: 2,
         silent_nodes: ["vault-0", "vault-1"],
         expected: 3,
@@ -25,12 +34,28 @@ describe("vault.open-nodes", () => {
     {
       name: "nothing open where all are sealed or empty",
       states: ["sealed", "uninitialized", "sealed"],
-      gives: { open: false, open_nodes: [], shut: 3, silent: 0, silent_nodes: [], expected: 3 },
+      gives: {
+        open: false,
+        open_nodes: [],
+        shut: 3,
+        shut_nodes: ["vault-0", "vault-1", "vault-2"],
+        silent: 0,
+        silent_nodes: [],
+        expected: 3,
+      },
     },
     {
       name: "nothing proven where nobody answers with sense",
       states: ["unreachable", "garbage"],
-      gives: { open: false, open_nodes: [], shut: 0, silent: 2, silent_nodes: ["vault-0", "vault-1"], expected: 2 },
+      gives: {
+        open: false,
+        open_nodes: [],
+        shut: 0,
+        shut_nodes: [],
+        silent: 2,
+        silent_nodes: ["vault-0", "vault-1"],
+        expected: 2,
+      },
     },
   ])("sees $name", async ({ states, gives }) => {
     expect(await openNodes.read(contextOf(createFakeCluster([...states])), {})).toEqual({

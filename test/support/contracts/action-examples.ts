@@ -35,6 +35,7 @@ const EXAMPLES: Partial<Inputs> & Pick<Inputs, WithRequiredInput> = {
   "kubernetes.volumes": { node: TARGET },
   "prometheus.query": { query: "up" },
   "prometheus.query-range": { query: "up", window: "30m" },
+  "run.superseded": { by: "reopening" },
   "run.latest": { runbook: "emergency-seal", called: "vault.seal-cluster" },
   "vault.audit-disable": { device: "file/" },
   "vault.auth-method": { path: "userpass" },

@@ -178,6 +178,21 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
     });
   });
 
+  it("with a frozen pod: is sealed without a question about the call, and that pod is stopped", async () => {
+    await using fixture = await startKubernetesDrill({ product, nodes: 3 }, {});
+    const { cluster } = fixture;
+    await using intruder = await startIntruder(cluster);
+    await intruder.getsFrom();
+    const active = await cluster.activeNode();
+    cluster.nodes.find((node) => node !== active)?.suspend();
+
+    const closed = await close(fixture, { ...CLOSING, seal_all: inSequence(byTwo), scale_rest: inSequence(byTwo) });
+
+    expect(closed.ended.run).toMatchObject({ result: "resolved" });
+    await expectStopped(fixture);
+    expect(await fixture.scrape()).not.toMatch(/sealwatch_problem\{problem="(?:unverified|unsealed-during)-seal"/u);
+  });
+
   it("with `whenScaled: Delete`: is sealed and never scaled, and reopened by restarts of its pods", async () => {
     await using kms = await startKms(product);
     await using fixture = await startKubernetesDrill(

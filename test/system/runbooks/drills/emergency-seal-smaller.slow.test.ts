@@ -89,7 +89,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
       const carried = await runDrill(fixture, COMMAND, {
         measure: answeredBy("alice", "seal everything"),
         reason: answeredBy("alice", "a token leaked"),
-        seal_all: inSequence(wrongTurns, retriedBy("alice"), sealedByTwo, sealedByTwo),
+        seal_all: inSequence(wrongTurns, retriedBy("alice"), sealedByTwo),
         stop_open: closedByHand,
         silent: async (moment) => {
           await frozen.kill();

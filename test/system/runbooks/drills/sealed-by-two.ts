@@ -1,13 +1,6 @@
-import { approvedBy, markedDoneBy, type StepHandler } from "./run-drill.ts";
+import { approvedBy, type StepHandler } from "./run-drill.ts";
 
-/** Two people approve the seal; if a node does not respond afterwards, one of them checks its machine and confirms. */
-export const sealedByTwo: StepHandler = async (moment) => {
-  const { run } = moment.loaded;
-  const unknown = run.status === "open" && run.phase.name === "unknown";
-  await (
-    unknown ? markedDoneBy("bob", "looked at the machine of whoever does not answer") : approvedBy("bob", "carol")
-  )(moment);
-};
+export const sealedByTwo: StepHandler = approvedBy("bob", "carol");
 
 /** What no call can seal on Vault is closed as the run says: restarted under Shamir, stopped under auto-unseal. */
 export const closedByHand: StepHandler = async ({ fixture: { cluster }, loaded: { run } }) => {
