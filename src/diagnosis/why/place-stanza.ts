@@ -190,6 +190,6 @@ function describeSharing(caller: Caller, holders: readonly PolicyHolder[]): stri
       return others.length === 0 ? [] : { policy, callers: others.slice(0, 1).map((holder) => holder.caller) };
     });
   return shared === undefined
-    ? "sealwatch cannot tell that a policy of the caller belongs to no other client."
+    ? "Other clients may have the caller's policies too."
     : `${codeList(shared.callers)} also has the policy ${quote(shared.policy)}.`;
 }

@@ -5,8 +5,10 @@ import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { startDrill } from "../../runbooks/drills/drill-fixture.ts";
-import { openShell } from "../../runbooks/drills/operator-shell.ts";
+import { commandsOf, openShell } from "../../runbooks/drills/operator-shell.ts";
+import { runDrill } from "../../runbooks/drills/run-drill.ts";
 import { createEnvironment, PASSWORD, withAuditLogs, type Client } from "../client-environment.ts";
+import { readCard } from "../client-screens.ts";
 
 jest.setTimeout(120_000);
 
@@ -56,7 +58,7 @@ describeOnBoth(["vault", "openbao"], "the printed fix for a denial", (product) =
   }
 
   beforeAll(async () => {
-    const options = { ...withAuditLogs(), runbooks: ["first-look"] };
+    const options = { ...withAuditLogs(), runbooks: ["first-look", "clients-failing"] };
     fixture = stack.use(await startDrill({ product, nodes: 1, tls: false }, options));
     ({ admin, createClient } = await createEnvironment(fixture.cluster, stack));
     const [shell, file] = [await openShell(fixture), join(fixture.directory, "token")];
@@ -163,6 +165,26 @@ describeOnBoth(["vault", "openbao"], "the printed fix for a denial", (product) =
 
     child.token = (await admin.write("auth/token/create", { policies: ["team-common", policy] })).auth.client_token;
     expect([await isAllowed(child, "GET", path), await isAllowed(parent, "GET", path)]).toEqual([true, false]);
+  });
+
+  it("is the same in the runbook, which ends when the caller succeeds", async () => {
+    const path = "secret/data/invoices/db";
+    await admin.write(path, SECRET);
+    const client = await logIn("billing", "team-common");
+    await isAllowed(client, "GET", path);
+    await waitFor("the denial", async () => /permission denied/u.exec(await readCard(fixture, "why billing"))?.[0]);
+    const repair = async (moment) => {
+      for (const command of commandsOf(moment)) await type(command);
+      await client.read(path);
+    };
+
+    const { ended } = await runDrill(
+      fixture,
+      { command: "runbook clients-failing prod client=billing" },
+      { fix_caller: repair },
+    );
+
+    expect(ended.run.result).toBe("resolved");
   });
 
   it.each([
