@@ -6,7 +6,7 @@ steps:
     finish: stopped
     say:
       - warning: "*${inputs.cluster} is not sealed. Unsealed: ${steps.closed.open_nodes}.*"
-      - when: is_untouched
+      - when: "!has(steps.seal_all) && !scaled && !has(steps.stop_open)"
         say: The seal was skipped. If the cluster is to stay open, switch back on what you switched off, above all any KMS key.
       - else: Stolen tokens may work there. Close those nodes, or lift the seal with the runbook reopen-after-seal.
       - needs: block
