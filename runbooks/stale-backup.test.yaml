@@ -16,8 +16,8 @@ tests:
         - journalctl -u BACKUP_JOB --since -2d
         - df -h DIRECTORY
         - tar -tzf NEWEST_FILE
-        - bao operator raft snapshot save -address=https://vault-0.prod.example:8200 FILE.snap
-        - tar -tzf FILE.snap
+        - bao operator raft snapshot save -address=https://vault-0.prod.example:8200 NAME-manual.snap
+        - tar -tzf NAME-manual.snap
 
   - name: the commands are those of HashiCorp's program where its server runs
     cluster: { product: vault }
@@ -30,7 +30,7 @@ tests:
         - journalctl -u BACKUP_JOB --since -2d
         - df -h DIRECTORY
         - tar -tzf NEWEST_FILE
-        - vault operator raft snapshot save -address=https://vault-0.prod.example:8200 FILE.snap
+        - vault operator raft snapshot save -address=https://vault-0.prod.example:8200 NAME-manual.snap
 
   - name: the cluster has no failure tolerance, so it is urgent
     cluster: { faults: [{ stop: vault-2 }] }

@@ -3,15 +3,15 @@ id: stale-backup
 aliases: [old backup, no backup, backup failed, missing snapshot]
 title: A backup is overdue
 alerts: [VaultBackupStale]
-meaning: The newest backup at the destination is too old. The job did not run, failed, or writes somewhere else.
+meaning: The backup job's newest backup at the destination is too old. The job did not run, failed, or writes somewhere else.
 impact: >-
   Clients are not affected. If the cluster is lost, so is everything written since the newest backup, and credentials
   issued since then are never revoked in their databases and clouds.
-verify: A new backup has arrived, and its archive ends with SHA256SUMS.sealed. The alert then resolves by itself.
+verify: A new backup of the job has arrived, and its archive ends with SHA256SUMS.sealed. The alert then resolves by itself.
 byHand:
   - say: Read the backup job's log, and check the space at its destination.
-  - say: "On raft, take one now: `vault operator raft snapshot save FILE.snap`"
-  - say: "Verify it: `sealwatch snapshot inspect FILE.snap`"
+  - say: "On raft, take one now: `vault operator raft snapshot save NAME-manual.snap`"
+  - say: "Verify it: `sealwatch snapshot inspect NAME-manual.snap`"
 escalate: One missed backup can wait until morning. After two, or with no failure tolerance, page the job's owner.
 departs: The job's exit code proves nothing, because Vault answers 200 before it has read the snapshot. Check the file.
 owner: the maintainers of sealwatch
@@ -67,31 +67,34 @@ steps:
     title: Fix the job and run it once
     summary: Fix the job, and run it once. If the fix has to wait, save a snapshot by hand.
     byHand:
-      - ${program} operator raft snapshot save FILE.snap
-      - sealwatch snapshot inspect FILE.snap
+      - ${program} operator raft snapshot save NAME-manual.snap
+      - sealwatch snapshot inspect NAME-manual.snap
     manual:
       - "Use the job's own user and token: another token would hide the fault."
       - when: has_snapshots
         say: >-
-          Only if the fix has to wait, save a snapshot to `${inputs.destination}` by hand. It holds all data, encrypted,
-          so protect it. Its last entry must be `SHA256SUMS.sealed`:
+          Only if the fix has to wait, save a snapshot to `${inputs.destination}` by hand. Keep `manual` in its name, so
+          that it does not hide the broken job. It holds all data, encrypted, so protect it. Its last entry must be `SHA256SUMS.sealed`:
       - else: >-
           If the fix has to wait, back up the storage backend as its own manual says. There are no raft snapshots here,
           and a copy of a running server's files may be inconsistent.
     textFirst: true
     secrets: true
     commands:
-      - { when: has_snapshots, run: "${program} operator raft snapshot save -address=${leader.address} FILE.snap" }
-      - { when: has_snapshots, run: tar -tzf FILE.snap }
+      - when: has_snapshots
+        run: ${program} operator raft snapshot save -address=${leader.address} NAME-manual.snap
+      - { when: has_snapshots, run: tar -tzf NAME-manual.snap }
     labels: { done: The new backup is there }
 goal:
   - check: backup.age
     with: { destination: "${inputs.destination}" }
-    expect: result.recent
+    expect: result.job_on_time
     shows:
-      yes: "`${inputs.destination}` has a recent backup."
+      yes: "`${inputs.destination}` has a recent backup from its job."
       no:
-        - when: result.known
+        - when: result.recent
+          say: "`${inputs.destination}` has a recent one-off snapshot, but the backup job is still overdue."
+        - elseWhen: result.known
           say: the newest backup in `${inputs.destination}` is still ${formatDuration(result.age_seconds)} old.
         - else: sealwatch finds no backup in `${inputs.destination}`. ${result.left_out}
         - Check that the job writes to this destination.

@@ -128,6 +128,8 @@ export type NewestBackup = {
   readonly found:
     | { readonly destination: string; readonly at: Timestamp; readonly isReported?: true; readonly intervalMs?: number }
     | undefined;
+  /** The backup job of at least one destination is not overdue. Absent if none is known to be on time. */
+  readonly isJobOnTime?: true;
   /** Describes each ignored file or failure, with its destination. */
   readonly leftOut: readonly string[];
 };

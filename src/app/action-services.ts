@@ -161,7 +161,7 @@ function openBackupAge(
   const destinations = clusters.flatMap(({ name: cluster, backups }) =>
     backups.map((backup) => {
       const destination = openDestinationClient(backup, environmentOf(cluster, environment));
-      const own = watches === undefined ? openVerifier(cluster, backup, destination) : undefined;
+      const own = watches === undefined ? openVerifier(cluster, backup, destination, environment) : undefined;
       const shared = () => watches?.find((each) => each.cluster === cluster && each.destination === backup.name);
       return {
         cluster,

@@ -54,6 +54,7 @@ describe("the age of the newest backup", () => {
     expect(await backupAge.read(contextWith(newest(at)), {})).toEqual({
       ...gives,
       recent: false,
+      job_on_time: false,
       reported: false,
       left_out: "s3: denied; nas: ignored",
     });

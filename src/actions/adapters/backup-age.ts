@@ -1,7 +1,9 @@
 import type { BackupDestination, BackupListing } from "../../backup/listing.ts";
 import type { VerifiedListing } from "../../backup/verified-listing.ts";
 import { verifyUntil, type Verifier } from "../../backup/verifier.ts";
+import { isRecent } from "../../diagnosis/problems/stale-backup.ts";
 import { describeFlaw } from "../../diagnosis/views/describe-backup.ts";
+import { newestScheduled } from "../../lib/backups.ts";
 import { cacheAge, type Clock, type Timestamp } from "../../lib/clock.ts";
 import { abortable } from "../../lib/deadline.ts";
 import { formatDuration } from "../../lib/duration.ts";
@@ -75,9 +77,22 @@ function evaluateListing(
   if (typeof at !== "number") return { found: undefined, leftOut };
   const aheadMs = at - now;
   if (aheadMs <= CLOCK_SKEW_MS)
-    return { found: { destination, at, ...interval, ...(report && { isReported: true }) }, leftOut };
+    return {
+      found: { destination, at, ...interval, ...(report && { isReported: true }) },
+      ...jobOf(listed.value, source, now),
+      leftOut,
+    };
   const future = `${destination}: its newest backup is dated ${formatDuration(aheadMs)} in the future, so a clock is wrong`;
   return { found: undefined, leftOut: [future, ...leftOut] };
+}
+
+function jobOf(
+  listing: VerifiedListing,
+  source: MonitoredDestination | undefined,
+  now: Timestamp,
+): Pick<NewestBackup, "isJobOnTime"> {
+  const at = listing.report?.lastSuccess ?? newestScheduled(listing)?.modifiedMs;
+  return typeof at === "number" && isRecent(at, source?.intervalMs ?? 0, now) ? { isJobOnTime: true } : {};
 }
 
 function notesOn({ report, ignored, newest, brokenSince: [broken] = [], verification }: VerifiedListing): string[] {
@@ -90,7 +105,8 @@ function notesOn({ report, ignored, newest, brokenSince: [broken] = [], verifica
 
 function newestOf(destinations: readonly NewestBackup[]): NewestBackup {
   const [found] = destinations.flatMap((each) => each.found ?? []).toSorted((left, right) => right.at - left.at);
-  return { found, leftOut: destinations.flatMap(({ leftOut }) => leftOut) };
+  const job = destinations.some(({ isJobOnTime }) => isJobOnTime) && { isJobOnTime: true as const };
+  return { found, ...job, leftOut: destinations.flatMap(({ leftOut }) => leftOut) };
 }
 
 /** Caches the listing for `refreshMs`; concurrent callers share one request. */

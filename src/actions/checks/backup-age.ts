@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { whyStale } from "../../diagnosis/problems/stale-backup.ts";
+import { isRecent } from "../../diagnosis/problems/stale-backup.ts";
 import { defineCheck } from "../action.ts";
 import { formatSeconds } from "../sentence.ts";
-import { type NewestBackup, requiredService } from "../services.ts";
+import { requiredService } from "../services.ts";
 
 /** Uses the latest listing of all the cluster's backup destinations. Does not call Vault. */
 export const backupAge = defineCheck({
@@ -16,6 +16,9 @@ export const backupAge = defineCheck({
     age_seconds: z.int().describe("The age of the newest backup in any destination; 0 if no backup is known."),
     destination: z.string().describe("The destination that holds the newest backup; empty if no backup is known."),
     recent: z.boolean().describe("The newest backup is not stale, by the interval of its destination."),
+    job_on_time: z
+      .boolean()
+      .describe("A backup job has made a recent backup. Unlike for `recent`, no one-off snapshot counts."),
     reported: z.boolean().describe("The newest backup is only reported, as by a CronJob: no file was seen."),
     left_out: z
       .string()
@@ -34,18 +37,15 @@ export const backupAge = defineCheck({
       lack: "sealwatch is not watching any backups",
       advice: "list them in clusters[].backups",
     });
-    const { found, leftOut } = await backups.newest(cluster.name, { signal, destination });
+    const { found, isJobOnTime, leftOut } = await backups.newest(cluster.name, { signal, destination });
     return {
       known: found !== undefined,
       age_seconds: found === undefined ? 0 : Math.max(0, Math.floor((clock.now() - found.at) / 1000)),
       destination: found?.destination ?? "",
-      recent: found !== undefined && isRecent(found, clock.now()),
+      recent: isRecent(found?.at, found?.intervalMs ?? 0, clock.now()),
+      job_on_time: isJobOnTime === true,
       reported: found?.isReported === true,
       left_out: leftOut.join("; "),
     };
   },
 });
-
-function isRecent({ destination, at, intervalMs = 0 }: NonNullable<NewestBackup["found"]>, now: number): boolean {
-  return whyStale({ destination, intervalMs, found: { newestAt: at, broken: [] } }, now) === undefined;
-}

@@ -1,6 +1,7 @@
 import type { Action, Check } from "../../actions/action.ts";
 import type { ActionServices, PastRun } from "../../actions/services.ts";
 import { createSnapshotTarget } from "../../backup/snapshot-target.ts";
+import { isRecent } from "../../diagnosis/problems/stale-backup.ts";
 import { wait, type Timers } from "../../lib/clock.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import type { RunStore } from "../../runs/runner/ports.ts";
@@ -272,6 +273,7 @@ function servicesOf({ name, snapshots, time }: TestEnvironment, setting: Cluster
     backups: {
       newest: async () => ({
         found: at === undefined ? undefined : { destination: "nightly", at, intervalMs: 86_400_000 },
+        ...(isRecent(at, 86_400_000, time.clock.now()) && { isJobOnTime: true as const }),
         leftOut: [],
       }),
     },

@@ -55,6 +55,20 @@ describe("the newest backup", () => {
     });
   });
 
+  it.each([
+    [100, undefined],
+    [9000, true],
+  ])("may be a one-off, which does not say that the job is on time (%i)", async (jobAt, isJobOnTime) => {
+    const newest = { name: "manual.snap", modifiedMs: 9500, sizeBytes: 1, isOneOff: true } as const;
+    const recent = [newest, { name: "job.snap", modifiedMs: jobAt, sizeBytes: 1 }];
+    const nas = destination("nas", { ...listing(), newest, recent });
+    const age = createBackupAge([{ cluster: "prod", destination: nas, intervalMs: 1000, refreshMs: 1 }], {
+      now: () => 10_000,
+    });
+    const result = await age.newest("prod", { signal: NEVER });
+    expect([result.found?.at, result.isJobOnTime]).toEqual([9500, isJobOnTime]);
+  });
+
   it("of one destination is listed anew, and no other counts", async () => {
     const { age } = opened(destination("nas", listing(1000), listing(1500)), destination("s3", listing(2000)));
     await age.newest("prod", { signal: NEVER });
