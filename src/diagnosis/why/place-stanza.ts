@@ -1,5 +1,5 @@
 /* Chooses the policy for a stanza, so that the caller alone gets it and no other client loses a right (P22). */
-import { hash } from "node:crypto";
+import { toId } from "../../audit-log/activity/flows.ts";
 import { MAX_POLICIES, toName } from "../../audit-log/activity/names.ts";
 import { MAX_ENTITIES, type PolicyHolder } from "../../audit-log/activity/policy-holders.ts";
 import type { ClientFix } from "../../lib/client-fixes.ts";
@@ -175,7 +175,7 @@ function riskToUnseenClients(grant: Grant, own: string, context: Context): "none
 
 /** The same caller and stanza always get the same name, so that a repeated command adds nothing. */
 function newPolicyName({ name, entity, policies }: Caller, { text }: Proposal): string {
-  const digest = hash("sha256", [name, entity || policies.join(), text].join("\n"), "buffer").readUInt32BE();
+  const digest = Number.parseInt(toId([name, entity || policies.join(), text].join("\n")), 16);
   const number = String(digest % 1_000_000).padStart(6, "0");
   const named = [...wordsOf(name.replace(NAMELESS, "")).slice(0, 4), number].join("-");
   // A name that looks like a secret would be hidden in the audit log's summary.

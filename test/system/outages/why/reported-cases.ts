@@ -31,7 +31,7 @@ export const policyLacksData: CaseSetUp = async ({ admin, operator, createApplic
     request: () => instances[0].read(secret),
     inject: () =>
       operator.write(`sys/policies/acl/${name}`, { policy: `path "secret/${name}/*" { capabilities = ["read"] }` }),
-    shows: [named(name), /lacks `data`/u, /`operator`/u, /owner decides/u],
+    shows: [named(name), /lacks `data`/u, /`operator`/u, /policy write/u],
   };
 };
 
