@@ -3,6 +3,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import type { ClusterSetup } from "../../lib/cluster-setup.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { shortList } from "../../lib/short-list.ts";
+import { balancerAction } from "../advice/balancer-action.ts";
 import { buildAuditView, type AuditView } from "./audit-view.ts";
 import { buildChargeView, isAlertOfRun, type ChargeView } from "./charge-view.ts";
 import { conditionOf, type Condition } from "../evaluation/condition.ts";
@@ -157,7 +158,10 @@ function buildAdvice(
     withoutStepBan(each, orderedKind(step)),
   );
   const bans = listProhibitions(present);
-  const next = sealGapAction(evaluation, bans) ?? buildNextAction(evaluation, step, bans, isAlerting);
+  const next =
+    sealGapAction(evaluation, bans) ??
+    balancerAction(evaluation, step, bans) ??
+    buildNextAction(evaluation, step, bans, isAlerting);
   const views = problems.map((problem) => {
     const view = buildProblemView(problem, at);
     return problem.isExplained === true ? { ...view, isCovered: problem.isExplained } : deferTo(next, view);

@@ -40,6 +40,12 @@ it.each<[string, string, Record<string, NodeSketch>, Sketch?]>([
   expect(view.serves).toBe(condition === "Healthy" || condition === "Unknown");
 });
 
+it("comes before the recovery of a node, which would not end the outage", () => {
+  const { next } = buildStatusView(evaluate({ "client-address": failing() }, { nodes: { "vault-2": "closed" } }));
+
+  expect(next).toMatchObject({ step: "advice", problem: "balancer-down", command: "" });
+});
+
 it("is neither found nor ruled out while a reopening keeps the clients out", () => {
   const inCharge = { run: "R1", procedure: "reopening", explains: [] } as unknown as Operations["inCharge"];
   const facts = { operations: { seals: [], lifted: [], readAt: NOW, inCharge } };
