@@ -467,8 +467,8 @@ groups:
           severity: critical
           runbook: diagnose
         annotations:
-          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} lacks the current encryption key: it cannot read new data or forward requests."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='missing-key'}` $labels.vault_cluster $labels.vault_node | query }}The usual cause is a rotation of the keyring that was interrupted. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Restart {{ $labels.vault_node }} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when the quorum looks at risk: one node at a time, and never the leader. The usual cause is a rotation of the keyring that was interrupted.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
+          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} lacks the current encryption key: it cannot read new data, and fails requests."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='missing-key'}` $labels.vault_cluster $labels.vault_node | query }}The usual cause is a rotation of the keyring that was interrupted, or that happened while {{ $labels.vault_node }} was unavailable. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Restart {{ $labels.vault_node }} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when the quorum looks at risk: one node at a time, and never the leader. The usual cause is a rotation of the keyring that was interrupted, or that happened while {{ $labels.vault_node }} was unavailable.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultVersionsDiffer
         expr: |

@@ -83,6 +83,7 @@ export function buildClusterState({
     leaderless: updateLeaderless(observation, last.leaderless),
     progress: updateProgress(observation, last.progress),
     shares: updateShares(observation, last.shares),
+    standbyReads: { faults: [], readAt: at, roles: "" },
     ...facts,
   };
   const readings = Object.keys(FACTS).map((name): [string, Reading<unknown>] => [

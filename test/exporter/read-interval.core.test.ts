@@ -91,7 +91,8 @@ describe("audited reads", () => {
     const paths = await fixture.asked(async () => {
       for (let beat = 0; beat < 40; beat++) await fixture.scrape();
     });
-    expect(paths.filter((path) => path === "sys/key-status")).toHaveLength(1);
+    // Once for the keyring's metrics, and once on each node to compare the standbys with the leader.
+    expect(paths.filter((path) => path === "sys/key-status")).toHaveLength(4);
     expect(paths.length / 40).toBeLessThanOrEqual(5);
   });
 });

@@ -12,7 +12,8 @@ export async function startHaproxy(nodes: readonly { name: string; address: stri
   const file = join(directory.path, "haproxy.cfg");
   const isTls = nodes.some(({ address }) => address.startsWith("https:"));
   const check = `check inter 300ms fall 1 rise 1 ${isTls ? "check-ssl verify none" : ""}`;
-  const server = await startLoopbackServer({
+  let edit = (config: string): string => config;
+  let server = await startLoopbackServer({
     name: "haproxy",
     command: requireBinary("haproxy"),
     args: (port) => {
@@ -25,7 +26,7 @@ export async function startHaproxy(nodes: readonly { name: string; address: stri
         `option httpchk GET /v1/sys/health${balancing === "round-robin" ? "?standbyok=true" : ""}`,
         ...nodes.map(({ name, address }) => `server ${name} ${new URL(address).host} ${check}`),
       ];
-      writeFileSync(file, `${lines.join("\n ")}\n`);
+      writeFileSync(file, edit(`${lines.join("\n ")}\n`));
       return ["-db", "-f", file];
     },
     directory: directory.path,
@@ -33,6 +34,14 @@ export async function startHaproxy(nodes: readonly { name: string; address: stri
   return {
     address: isTls ? server.address.replace("http:", "https:") : server.address,
     stop: async () => await server.process.kill(),
+    /** Restarts it on the same port, with this change to its first configuration. */
+    restart: async (change = (config: string): string => config) => {
+      await server.process.kill();
+      edit = change;
+      server = await server.startAgain();
+    },
+    /** It then accepts connections, and answers none. */
+    freeze: () => server.process.signal("SIGSTOP"),
     [Symbol.asyncDispose]: async () => {
       await server.process.kill();
       await directory[Symbol.asyncDispose]();

@@ -159,6 +159,7 @@ function evaluateFacts(problem: Problem, state: ClusterState): Verdict {
 
 function explainUnknown(cause: Doubt): Omit<UnknownProblem, "name"> {
   if (typeof cause === "object" && "notChecked" in cause) return { why: cause.notChecked, reason: "not-reported" };
+  if (typeof cause === "object" && "undecided" in cause) return { why: cause.undecided, reason: "needs-second-poll" };
   return typeof cause === "string"
     ? { why: cause, reason: "inconclusive" }
     : { why: cause.message, reason: cause.subreason ?? "read-failed" };

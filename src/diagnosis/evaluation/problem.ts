@@ -97,8 +97,11 @@ export type Finding = Partial<Pick<Problem, "says" | "helps" | "forbids">> & {
   readonly isUnaudited?: true;
 };
 
-/** Why a problem cannot be ruled out. With `notChecked`, the cluster can still be Healthy. */
-export type Doubt = Failure | string | { readonly notChecked: string };
+/**
+ * Why a problem cannot be ruled out. With `notChecked`, the cluster can still be Healthy. With `undecided`,
+ * a command polls again.
+ */
+export type Doubt = Failure | string | { readonly notChecked: string } | { readonly undecided: string };
 
 /**
  * Something that can be wrong with a cluster. `status`, `doctor`, metrics, alerts, Slack, the web pages and runbooks

@@ -23,6 +23,7 @@ import { keyService, shares } from "./seal.ts";
 import { secretAges } from "./secret-ages.ts";
 import { servedIndex } from "./served.ts";
 import { gaugeNames, product } from "./server.ts";
+import { standbyReads } from "./standby-reads.ts";
 import { storageWaits } from "./storage-waits.ts";
 import { irrevocable, keyringSince, leaseCount } from "./upkeep.ts";
 import { writes } from "./writes.ts";
@@ -66,6 +67,7 @@ export const FACTS = {
   secretAges,
   servedIndex,
   shares,
+  standbyReads,
   storageWaits,
   writes,
 };

@@ -1,23 +1,25 @@
 import { defineProblem } from "../evaluation/problem.ts";
+import type { StandbyFault } from "../facts/standby-reads.ts";
 
-/** The response to `sys/leader` of a standby that cannot decrypt the leader's entry in storage. */
+/** The error of a standby that cannot decrypt the leader's entry in storage, or sealwatch's token. */
 const NO_KEY = /no decryption key available for term (\d+)/u;
 
 /**
- * An interrupted rotation of the keyring can store its key without passing it to the standbys. Nothing shows until the
- * next leader loads the keyring and writes with that key. Autopilot then calls every other node unhealthy.
+ * The leader offers a new key to the standbys for only two minutes, so a standby that was frozen or cut off can miss it.
+ * An interrupted rotation can also store its key without offering it. Nothing shows then until the next leader loads
+ * the keyring and writes with that key, and autopilot calls every other node unhealthy.
  */
 export const missingKey = defineProblem({
   name: "missing-key",
   severity: "critical",
   traits: { recovery: "node", doctorRule: "members" },
-  says: "{node} of {cluster} lacks the current encryption key: it cannot read new data or forward requests.",
+  says: "{node} of {cluster} lacks the current encryption key: it cannot read new data, and fails requests.",
   helps: [
     {
       orders: "restart",
       text: "Restart {node} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when the quorum looks at risk: one node at a time, and never the leader.",
     },
-    "The usual cause is a rotation of the keyring that was interrupted.",
+    "The usual cause is a rotation of the keyring that was interrupted, or that happened while {node} was unavailable.",
   ],
   forbids: { remove: "{node} runs and has its data" },
   explains: ["quorum-at-risk", "cut-off-standby", "forwarding-fails", "stalled-standby"],
@@ -25,11 +27,26 @@ export const missingKey = defineProblem({
   alert: "VaultStandbyLacksKey",
   // After a rotation that went well, a standby can take some seconds to load the new key.
   settlesMs: 60_000,
-  find: ({ nodes }) =>
+  // Vault's standbys forward every request, so they need the key only to read who leads.
+  doubt: ({ facts: { standbyReads: reading }, last }) => {
+    if ("value" in reading || reading.reason !== undefined || last.product?.value !== "openbao") return undefined;
+    return reading.first === undefined ? reading.unknown : { undecided: reading.unknown.message };
+  },
+  find: ({ nodes, facts: { standbyReads } }) =>
     nodes.flatMap(({ name, membership, refusals }) => {
-      const term = refusals.map(({ message }) => NO_KEY.exec(message)?.[1]).find((found) => found !== undefined);
+      const faults = "value" in standbyReads ? standbyReads.value.faults : [];
+      const fault = faults.find(({ node, isConfirmed }) => node === name && isConfirmed);
+      const term = refusals.map(({ message }) => termIn(message)).find(Boolean) ?? (fault && termOf(fault));
       return membership === "stranger" || term === undefined
         ? []
         : [{ node: name, detail: `it has no key of term ${term}` }];
     }),
 });
+
+function termOf(fault: StandbyFault): string | undefined {
+  return "error" in fault ? termIn(fault.error) : String(fault.missingTerm);
+}
+
+function termIn(error: string): string | undefined {
+  return NO_KEY.exec(error)?.[1];
+}
