@@ -159,6 +159,7 @@ const cases: Readonly<Record<string, Case>> = {
       ],
     ),
   ),
+  "init --client-address": { without: INIT, with: `${INIT} --client-address=?`, shows: /cannot use --client-address/u },
   "init --log-shipper": { without: INIT, with: `${INIT} --log-shipper=x`, shows: /syslog-ng/u },
   "init --no-direct-messages": { without: INIT, with: `${INIT} --no-direct-messages`, shows: /needs --slack-channel/u },
   "init --watch-only": {
