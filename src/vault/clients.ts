@@ -1,4 +1,5 @@
 import type { Canary, Clients } from "../config/sections/clients.ts";
+import { CLIENT_ADDRESS } from "../lib/client-address.ts";
 import { FailureError } from "../lib/failure.ts";
 import { resolveSecretPrefix } from "../lib/secret-prefix.ts";
 import type { Secret } from "../lib/secret.ts";
@@ -20,9 +21,6 @@ type ClientDependencies = {
   readonly transports: () => readonly VaultTransport[];
   readonly clusterId: () => string | undefined;
 };
-
-/** The name of `clients.address` among the nodes. */
-export const CLIENT_ADDRESS = "client-address";
 
 const REVOKE_MS = 2000;
 

@@ -1,5 +1,5 @@
+import { CLIENT_ADDRESS } from "../../lib/client-address.ts";
 import { whyOf, type Failure, type FailureReason } from "../../lib/failure.ts";
-import { CLIENT_ADDRESS } from "../../vault/clients.ts";
 import { hasConfirmedLeader } from "../observation/leader-status.ts";
 import { isUnsealed } from "../observation/node-state.ts";
 import { isLocalFailure, reportedClusterId, type NodeView } from "../observation/observation.ts";
