@@ -20,6 +20,8 @@ const NodeRecord = z.object({
   hasOldSeal: z.boolean().optional(),
   /** The node was emptied while no node was active, as for a restore. Any version and seal may run there. */
   isEmptied: z.boolean().optional(),
+  /** The emptied node was then initialized as a temporary cluster, into which a snapshot is restored. */
+  isRestoring: z.boolean().optional(),
   /** A rollback may have installed another version since the node last responded. */
   isUncertain: z.boolean().optional(),
 });
@@ -61,8 +63,8 @@ export function updateNodeHistory(state: HistoryInput, { nonMembers }: RaftHisto
   const reported = leader?.status?.seal;
   const seal = reported === undefined || reported.migration ? before.seal : sealKindOf(reported);
   const current = views.map((view) => {
-    const record = before.nodes.find(({ name }) => name === view.name) ?? { name: view.name };
-    if (view.membership === "stranger") return record;
+    const record: NodeRecord = before.nodes.find(({ name }) => name === view.name) ?? { name: view.name };
+    if (view.membership === "stranger") return record.isEmptied === true ? { ...record, isRestoring: true } : record;
     return withSeal(withVersion(record, view, state), view, { seal, former: before.seal, hasLeader: !!leader });
   });
   const nodes = [...current, ...before.nodes.filter(({ name }) => !viewOf(views, name))].slice(0, MAX_NODES);
@@ -76,7 +78,7 @@ export function updateNodeHistory(state: HistoryInput, { nonMembers }: RaftHisto
     version,
     seal,
     activeAt: at,
-    nodes: nodes.map(({ isEmptied: _isEmptied, ...node }) =>
+    nodes: nodes.map(({ isEmptied: _isEmptied, isRestoring: _isRestoring, ...node }) =>
       isRolledBack && isOlderVersion(version, node.version) ? { ...node, isUncertain: true } : node,
     ),
   };
@@ -102,7 +104,7 @@ function withVersion(record: NodeRecord, { status }: NodeView, { last, leaderSta
   if (status === undefined) return isGoingBack ? { ...record, isUncertain: true } : record;
   const isEmptied = status.state === "uninitialized" && !hasConfirmedLeader(leaderStatus);
   const { isUncertain: _isUncertain, ...rest } = record;
-  return { ...rest, version: validVersion(status.version), ...(isEmptied && { isEmptied }) };
+  return { ...rest, version: validVersion(status.version), ...(isEmptied && { isEmptied, isRestoring: false }) };
 }
 
 type Storage = {

@@ -95,6 +95,7 @@ import { tokenExpiryImminent } from "./token-expiry-imminent.ts";
 import { tooFewVoters } from "./too-few-voters.ts";
 import { twoLeaders } from "./two-leaders.ts";
 import { unaskedNode } from "./unasked-node.ts";
+import { unfinishedRestore } from "./unfinished-restore.ts";
 import { unfinishedSealMigration } from "./unfinished-seal-migration.ts";
 import { unfixedVersion } from "./unfixed-version.ts";
 import { unheardMember } from "./unheard-member.ts";
@@ -204,6 +205,7 @@ export const PROBLEMS: readonly Problem[] = [
   tooFewVoters,
   twoLeaders,
   unaskedNode,
+  unfinishedRestore,
   unfinishedSealMigration,
   unfixedVersion,
   unheardMember,

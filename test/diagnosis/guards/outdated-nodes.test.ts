@@ -212,6 +212,33 @@ describe("the version that the data requires", () => {
   });
 });
 
+describe("a restore that was given up halfway", () => {
+  const alone = (node: NodeSketch): Sketch => ({
+    nodes: { "vault-0": node, "vault-1": "closed", "vault-2": "closed" },
+  });
+  const TEMPORARY = alone({ state: "active", view: { membership: "stranger" } });
+  const BEGUN = [{}, alone(empty(OLD)), TEMPORARY];
+
+  it.each([
+    ["is the temporary cluster", TEMPORARY],
+    ["has sealed itself with the snapshot", alone(sealed(OLD))],
+  ])("lets no other node start while the node %s", (_name, now) => {
+    const evaluation = after(...BEGUN, now);
+
+    expect(currentStep(evaluation)).toMatchObject({ kind: "fix", problem: "unfinished-restore" });
+    expect([mayUnseal(evaluation, "vault-0"), mayUnseal(evaluation, "vault-1")]).toEqual([true, false]);
+  });
+
+  it.each<[string, readonly Sketch[]]>([
+    ["the restored node is active", [...BEGUN, alone(active(OLD)), alone(sealed(OLD))]],
+    ["the node is stopped", [...BEGUN, alone("closed")]],
+    ["the node only lacked its volume", [{}, alone(empty(OLD)), alone(sealed(OLD))]],
+    ["the node's address leads to another cluster", [{}, TEMPORARY]],
+  ])("is no obstacle if %s", (_name, polls) => {
+    expect(nodesWith(after(...polls), "unfinished-restore")).toEqual([]);
+  });
+});
+
 describe("the seal that the storage has", () => {
   const SHAMIR = { type: "shamir", recoverySeal: false };
   const TRANSIT = { type: "transit", recoverySeal: true };
