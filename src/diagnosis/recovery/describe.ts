@@ -157,6 +157,8 @@ function warningOf({ nodes, members, needed, leader }: RecoveryContext, step: Re
     return `Do not send clients to ${serving.join(", ")}: the secrets there are old.`;
   if (outside.length > 0) return `Do not start or unseal ${namesOf(outside).join(", ")} with old data.`;
   if (nodes.some(({ state }) => state === "uninitialized")) return "Do not initialize any node.";
+  const outdated = members.filter(({ isOutdated, state }) => isOutdated && ["sealed", "migrating"].includes(state));
+  if (outdated.length > 0) return `Do not unseal ${namesOf(outdated).join(", ")} before the update.`;
   const others = members.filter(({ name, state }) => state === "unsealed" && !step.nodes.includes(name));
   const isTight = leader === undefined || others.filter(({ role }) => role === "voter").length <= needed;
   return step.nodes.length > 0 && others.length > 0 && isTight ? "Do not restart other nodes." : "";
