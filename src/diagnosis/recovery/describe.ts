@@ -121,6 +121,7 @@ function generalAdvice(evaluation: Evaluation, context: RecoveryContext, step: R
     return `${context.history.deadlocked.join(", ")} elect no leader, so one may have been removed from raft. A recovery fixes no network, disk or clock.`;
   if (subject === "empty")
     return "If it had data before, reattach its volume. Otherwise let its `retry_join` name a running node. Then restart it.";
+  if (kind === "test-kms") return updateProblemOf(evaluation, step.nodes[0] ?? "")?.helps ?? "";
   if (kind !== "fix" && kind !== "wait") return "";
   if (subject === "join")
     return `It has joined raft, but cannot unseal without the leader's data. Check its disk, and the network from ${context.leader ?? "the leader"} to its cluster port (${portsOf(evaluation, step).join(", ")}).`;

@@ -35,7 +35,12 @@ describeOnBoth([...NEEDS, "kubectl"], "a pod that an unfinished upgrade left wit
       fixture,
       ({ next }) => next?.nodes.includes(old.name) === true && next.step !== "wait",
     );
-    expect(status.next?.command).toContain(newImageOf(product));
+    // With auto-unseal, a test of the KMS comes before any restart.
+    expect(status.next).toMatchObject(
+      product === "vault"
+        ? { command: expect.stringContaining(newImageOf(product)) }
+        : { step: "test-kms", advice: expect.stringContaining(old.name) },
+    );
     const recovered = await runDrill(
       fixture,
       { command: "runbook recover-cluster prod" },
