@@ -14,7 +14,7 @@ import {
   type RecoveryNodeState,
 } from "./state.ts";
 import { fixesCause, type RecoveryStep } from "./step.ts";
-import { updateOf, updateTitle, wayBack, type Update } from "./update.ts";
+import { updateOf, updateTitle, updateAdvice, type Update } from "./update.ts";
 import { describeFollowing, errorTitle, titleOf } from "./wording.ts";
 
 /** A step with the texts that every surface shows. */
@@ -63,7 +63,7 @@ export function describeStep(evaluation: Evaluation, context: RecoveryContext, s
     ...update,
     title: updateTitle(step, update) ?? titleOf(step, evaluation.cluster),
     reason: problem ? problem.says + detail : describeNodes(context, own.length > 0 ? own : unhealthyNodes(context)),
-    advice: step.kind === "update" ? wayBack(update) : (problem?.helps ?? generalAdvice(evaluation, context, step)),
+    advice: updateAdvice(evaluation, step, update) ?? problem?.helps ?? generalAdvice(evaluation, context, step),
     afterwards: describeFollowing(step),
     warning: warningOf(context, step),
   };
@@ -121,7 +121,6 @@ function generalAdvice(evaluation: Evaluation, context: RecoveryContext, step: R
     return `${context.history.deadlocked.join(", ")} elect no leader, so one may have been removed from raft. A recovery fixes no network, disk or clock.`;
   if (subject === "empty")
     return "If it had data before, reattach its volume. Otherwise let its `retry_join` name a running node. Then restart it.";
-  if (kind === "test-kms") return updateProblemOf(evaluation, step.nodes[0] ?? "")?.helps ?? "";
   if (kind !== "fix" && kind !== "wait") return "";
   if (subject === "join")
     return `It has joined raft, but cannot unseal without the leader's data. Check its disk, and the network from ${context.leader ?? "the leader"} to its cluster port (${portsOf(evaluation, step).join(", ")}).`;

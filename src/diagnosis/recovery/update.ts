@@ -1,6 +1,7 @@
 /* Describes what a node needs before it may run again: a newer version, or the seal that the storage has. */
 import type { Evaluation } from "../evaluation/evaluation.ts";
 import { leastVersion, recordOf, versionToInstall } from "../guards/outdated-nodes.ts";
+import { updateProblemOf } from "./state.ts";
 import type { RecoveryStep, StepKind } from "./step.ts";
 import { orderedKind } from "./wording.ts";
 
@@ -65,6 +66,13 @@ export function updateTitle(
   return `${title.charAt(0).toUpperCase()}${title.slice(1)} ${nodes.length === 1 ? "it" : "them"}`;
 }
 
-export function wayBack({ version }: Update): string {
+/** The advice of an update, or of the KMS test that precedes it. Undefined for other steps. */
+export function updateAdvice(
+  evaluation: Evaluation,
+  { kind, nodes: [node = ""] }: RecoveryStep,
+  { version }: Update,
+): string | undefined {
+  if (kind === "test-kms") return updateProblemOf(evaluation, node)?.helps;
+  if (kind !== "update") return undefined;
   return version === undefined ? "" : "To go back to the older version instead, start the runbook rollback-upgrade.";
 }

@@ -74,7 +74,9 @@ function forbiddenRemedies(view: ClusterStatusView, { runbook }: Subject): reado
   // An intentional seal does not forbid the procedure that lifts it.
   const liftsSeal = problems.some((each) => each.name === SEALED_ON_PURPOSE && each.runbook === runbook);
   const banned = prohibitions.flatMap(({ remedies }) => remedies).filter((each) => !(liftsSeal && each === "unseal"));
-  return [...banned, ...(hasOldData === true ? KEEP_DATA : [])];
+  // With auto-unseal, a start unseals.
+  const starts = banned.includes("unseal") ? (["start"] as const) : [];
+  return [...banned, ...starts, ...(hasOldData === true ? KEEP_DATA : [])];
 }
 
 /** The page's own problem, unless the cluster was sealed on purpose or another problem is more severe. */
