@@ -65,7 +65,11 @@ export const policy = fuzzerOf({
         ),
       );
     const gained = heldWith(source, stanza).filter((capability) => !heldWith(source).includes(capability));
-    assert.deepEqual(gained, [operation], "the stanza is not the narrowest");
+    // The stanza also decides the list of the folder with the same name, so it repeats a `list` that the token has there.
+    const listing = { ...request, operation: "list", path: path.endsWith("/") ? path : `${path}/` };
+    const hadList = evaluateRequest(rulesIn(source), listing).verdict === "allowed";
+    const added = gained.filter((capability) => capability !== "list" || !hadList);
+    assert.deepEqual(added, [operation], "the stanza is not the narrowest");
     return true;
   },
 });
