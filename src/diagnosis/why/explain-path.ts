@@ -20,11 +20,12 @@ export type PathAnswer = Pick<WhyEntry, "headline" | "facts" | "advice" | "stanz
   Pick<DenialAccount, "verdict">;
 
 /** `operation` is the one that the server checks. */
-type Account = DenialAccount & { readonly operation: string };
+type Account = DenialAccount & { readonly operation: string; readonly advice?: string };
 
-const TRY_IT = "Send the request with such a token to find out. The audit log then lets `sealwatch why` explain it.";
+const IN_DOUBT =
+  "If a client is denied, run `sealwatch why` with its name. The audit log shows more of a real request.";
 
-const ADVICE = { ...DENIAL_ADVICE, allowed: "", unread: "", unknown: TRY_IT } as const;
+const ADVICE = { ...DENIAL_ADVICE, allowed: "", unread: "", unknown: IN_DOUBT } as const;
 
 export function explainPath(question: PathQuestion, context: Omit<PolicyContext, "changes">): PathAnswer {
   const { namespace, policies } = question;
@@ -42,13 +43,13 @@ export function explainPath(question: PathQuestion, context: Omit<PolicyContext,
   // The policies are read first, because a failed read ends all reading.
   const asked = explain(question.operation);
   const isUnmounted = mounts !== undefined && request.mount === undefined;
-  const { verdict, operation, facts, grant } = applyTraits(asked, { ...request, isUnmounted }, explain, lookup);
+  const { verdict, operation, facts, grant, advice } = applyTraits(asked, { ...request, isUnmounted }, explain, lookup);
   const may = { allowed: "may", unknown: "may or may not", unread: "may or may not" }[verdict as string] ?? "may not";
   return {
     verdict,
     headline: `A token with ${codeList(policies, 5)} ${may} ${operation} ${quote(namespace + path)}`,
     facts: [...(mismatch?.isCertain ? [mismatch.says] : []), ...facts],
-    advice: ADVICE[verdict],
+    advice: advice ?? ADVICE[verdict],
     stanza: grant?.proposal.text,
     // Without an audit log, nothing shows who else has these policies.
     commands: [],
@@ -94,7 +95,12 @@ function withoutEndpoint(account: Account, { isUnmounted, mount }: Request): Acc
   // The path may be one for `kv get`, which only the mount's type would tell.
   if (mount === undefined) return inDoubt(account, NO_MOUNTS);
   const { verdict, operation, facts } = account;
-  return { verdict, operation, facts: [...facts, "The server has no endpoint at this path."] };
+  return {
+    verdict,
+    operation,
+    facts: [...facts, "The server has no endpoint at this path."],
+    advice: "Correct the path.",
+  };
 }
 
 function inDoubt({ operation, facts }: Account, doubt: string): Account {
