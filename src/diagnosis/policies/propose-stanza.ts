@@ -32,13 +32,16 @@ export function proposeStanza(rules: readonly Rule[], request: AclRequest, home:
     .filter((probe) => accessOf(rules, probe).isAllowed)
     .map(({ operation }) => operation);
   const repeated = [...new Set([...held, ...needed])];
-  return [needed, repeated, [...needed, "sudo"], [...repeated, "sudo"]]
+  const allows = (proposal: Proposal): boolean =>
+    evaluateRequest([...rules, ...proposal.rules], request).verdict === "allowed";
+  const sent = { path: request.namespace + request.path, operation: request.operation };
+  const hasSudo = possibleReleases(request).every((release) => accessOf(rules, { ...sent, release }).hasSudo);
+  // `sudo` is added only if the token has it at this path already, or if the request needs it.
+  const withSudo = hasSudo || !allows(toProposal(path, repeated, home)) ? [needed, repeated] : [];
+  return [needed, repeated, ...withSudo.map((capabilities) => [...capabilities, "sudo"])]
     .values()
     .map((capabilities) => toProposal(path, capabilities, home))
-    .find((proposal) => {
-      const { verdict } = evaluateRequest([...rules, ...proposal.rules], request);
-      return verdict === "allowed" && changesNothingElse(proposal, rules, request);
-    });
+    .find((proposal) => allows(proposal) && changesNothingElse(proposal, rules, request));
 }
 
 /** Whether a token with these rules gains at most the request's operation, and loses nothing. */
