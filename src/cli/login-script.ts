@@ -1,4 +1,5 @@
 import { isAbsolute } from "node:path";
+import { trimSlashes } from "../lib/slashes.ts";
 import type { Settings } from "../app/load-settings.ts";
 import type { Auth } from "../config/sections/auth.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
@@ -121,7 +122,7 @@ function roleCommands(
   if (login === undefined) return [];
   const program = programOf(settings.config.clusters);
   const { namespace = "", role, part } = login;
-  const mount = login.mount.replaceAll(/^\/+|\/+$/gu, "");
+  const mount = trimSlashes(login.mount);
   const path = shellWord(`auth/${mount}/role/${role}`);
   const needed = [...new Set(logins.map((each) => each.part))];
   const fields = [

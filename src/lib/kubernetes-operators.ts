@@ -113,8 +113,8 @@ function patchOwner(target: Target, spec: object): string {
 
 /** Keeps the registry, and what the tag has around its version. A digest would pin the old image. */
 function imageOf({ image = "IMAGE" }: OperatorFacts, version: string): string {
-  const [repository, tag = ""] = image.replace(/@.*/u, "").split(/:(?=[^/]*$)/u);
-  const release = /\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\d*)?(?:-ent[.\w]*)?/u;
+  const [repository, tag = ""] = image.replace(/@.*/u, "").split(/:(?=[^/:]*$)/u);
+  const release = /(?<!\d)\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\d*)?(?:-ent[.\w]*)?/u;
   const wanted = version.replace("+", "-");
   return `${repository}:${release.test(tag) ? tag.replace(release, () => wanted) : wanted}`;
 }

@@ -12,6 +12,7 @@ import {
 } from "../../cloud/cloud-failure.ts";
 import { CLOUD_LIMITS, createTransport, type CloudLimits, type Send } from "../../cloud/cloud-transport.ts";
 import type { FailureError } from "../../lib/failure.ts";
+import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import type { BackupObject } from "../listing.ts";
 import type { BackupStorage } from "../destination-client.ts";
 import { explainAzure, type AzureTask } from "./azure-failure.ts";
@@ -43,7 +44,7 @@ export function createAzureStorage(options: AzureOptions): BackupStorage {
   const { account, container, prefix, endpoint, proxies, limits = CLOUD_LIMITS } = options;
   const where = `azure://${account}/${container}/${prefix}`;
   const location = endpoint === undefined ? where : `${where} at ${new URL(endpoint).host}`;
-  const url = `${endpoint?.replace(/\/+$/u, "") ?? `https://${account}.blob.core.windows.net`}/${container}`;
+  const url = `${(endpoint && trimTrailingSlashes(endpoint)) ?? `https://${account}.blob.core.windows.net`}/${container}`;
   const send = createTransport({ limits, proxies, errorCodeOf: ({ headers }) => headers["x-ms-error-code"] });
   const logIn = createAzureLogin(options, limits);
   const begin = (task: AzureTask, what: string, signal: AbortSignal): Call => ({

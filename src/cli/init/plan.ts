@@ -2,6 +2,7 @@ import { ownName } from "../../config/own-name.ts";
 import { hostname } from "node:os";
 import { terminalUser } from "../../app/system.ts";
 import { readBindAddress } from "../../lib/address.ts";
+import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import { isProtectedAddress } from "../../people/access/sources.ts";
 import { planAuditDevice, type NewAuditDevice } from "./audit-device.ts";
 import type { ShipperName } from "./log-shippers.ts";
@@ -104,5 +105,5 @@ function addressesOf(answers: Answers): Pick<Plan, "listen" | "target" | "extern
   const { host = "", port = PORT } = readBindAddress(listen) ?? {};
   const own = EVERY_ADDRESS.has(host) ? `127.0.0.1:${port}` : listen;
   const target = EVERY_ADDRESS.has(host) ? `${hostname()}:${port}` : listen;
-  return { listen, target, externalUrl: (answers.externalUrl ?? `http://${own}`).replace(/\/+$/u, "") };
+  return { listen, target, externalUrl: trimTrailingSlashes(answers.externalUrl ?? `http://${own}`) };
 }

@@ -106,7 +106,7 @@ function fixesOfCause(failing: ExplainedFlow): readonly ClientFix[] {
   return written.filter(holdsSettings).map((each) => ({
     kind: "read",
     namespace: each.namespace,
-    names: [each.path.replace(/(?<=\/keys\/[^/]+)\/config$/u, "")],
+    names: [each.path.replace(/(\/keys\/[^/]+)\/config$/u, "$1")],
   }));
 }
 

@@ -102,7 +102,7 @@ export function toEntry(anomaly: Anomaly, context: WhyContext): WhyEntry {
 function toWanted(query: string): string {
   return query
     .trim()
-    .replaceAll(/^["'`‘“]+|["'`’”]+$/gu, "")
+    .replaceAll(/^["'`‘“]+|(?<!["'`’”])["'`’”]+$/gu, "")
     .replace(/^(?:https?:\/\/[^/]+)?\/*(?:v1\/)?/u, "")
     .replace(/\?.*|\*$/u, "")
     .toLowerCase();
