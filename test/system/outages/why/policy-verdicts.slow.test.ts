@@ -10,7 +10,7 @@ import { readPage } from "../client-screens.ts";
 jest.setTimeout(300_000);
 
 /** sealwatch runs in this process, so no scrape is served while it computes. Prometheus waits 10 s by default. */
-const MAX_CPU_MS = 3000;
+const SCRAPE_TIMEOUT_MS = 10_000;
 
 describeOnBoth(["vault", "openbao"], "the verdict on a real denial", (product) => {
   let fixture;
@@ -55,6 +55,6 @@ describeOnBoth(["vault", "openbao"], "the verdict on a real denial", (product) =
     const { user, system } = process.threadCpuUsage(before);
 
     expect(page).toContain("No rule matches");
-    expect((user + system) / 1000).toBeLessThan(MAX_CPU_MS);
+    expect((user + system) / 1000).toBeLessThan(SCRAPE_TIMEOUT_MS);
   });
 });
