@@ -23,6 +23,8 @@ tests:
       - &accepted { at: accept, answer: everything since the snapshot is lost }
       - { at: fetch, confirm: true }
       - { at: data, confirm: true }
+      - { at: old_disks, confirm: true }
+      - { at: rekey, confirm: true }
       - { at: backup, approve: true }
       - { at: backup, approve: true }
     expect:
@@ -56,6 +58,7 @@ tests:
       - *accepted
       - { at: fetch, skip: the file is there }
       - { at: data, skip: later }
+      - { at: old_disks, skip: they are out of reach }
       - { at: join, skip: the machines come tomorrow }
       - { at: backup, reject: not of one node }
       - { at: backup, retry: true }

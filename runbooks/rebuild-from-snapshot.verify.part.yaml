@@ -56,13 +56,29 @@ steps:
       - ${program} audit list -address=${address}
       - ${program} secrets list -address=${address}
       - ${program} auth list -address=${address}
-  - id: join
+  - id: old_disks
     phase: Rejoin
+    title: Keep the old disks from voting
+    summary: Move the data aside on every old disk that you can reach, so that a node on that disk starts empty.
+    manual:
+      - One node that starts on its old disk can win an election, and overwrite the rebuilt cluster.
+      - >-
+        1. Run this on every old disk that you can reach, now or when it turns up. OLD_RAFT_PATH is the raft directory
+        there. The command deletes nothing, and a node then starts empty on that disk.
+      - 2. Make sure that nothing can revert a node to an old VM snapshot, or reattach an old volume.
+    textFirst: true
+    commands:
+      - (cd OLD_RAFT_PATH && ls vault.db raft && flock -n vault.db mv vault.db raft "$(mktemp -d old-XXXXXX)")
+    labels: { done: No old disk can start }
+    ifSkipped: A node that starts on an old disk can then undo every write since the rebuild.
+  - id: join
     title: Let the other nodes join `${inputs.node}`
     summary: Let the other nodes join it empty, and unseal them.
     remedy: { kind: unseal, outage: true }
     manual:
       - First prepare each like `${inputs.node}`, with an *empty* data directory.
+      - only: hosts
+        say: If its configuration sets `node_id`, give it a new one. An old volume cannot win an election under a new ID.
       - { only: kubernetes, say: Then scale up. }
       - else: Then start them one at a time.
       - { only: shamir, say: Unseal each at its own address with the original key shares. }
@@ -86,3 +102,33 @@ steps:
     every: 2s
     timeout: 2m
     onFailure: continue
+  # Only new key shares also stop a disk that nobody can reach now, and a VM that is reverted with its configuration.
+  - id: shares
+    title: How many key shares are there?
+    only: shamir
+    needs: voters
+    check: vault.seal-status
+    with: { node: "${inputs.node}" }
+    onFailure: continue
+  - id: rekey
+    title: Replace the key shares
+    summary: With a Shamir seal, replace the key shares. The new shares cannot unseal an old disk.
+    needs: shares
+    manual:
+      - New key shares cannot unseal an old disk. Each person logs in first.
+      - 1. One person runs the first command.
+      - 2. ${steps.shares.threshold} key holders run the second with their current share. The last one gets the new shares, and hands them out.
+      - 3. ${steps.shares.threshold} key holders run the third with their new share. Only then do the new shares apply.
+      - warning: "*Do not destroy the old shares:* older snapshots need them. Lock them away with those snapshots."
+    textFirst: true
+    secrets: true
+    commands:
+      - >-
+        ${program} operator ${rekey} -address=${address} -init -verify -key-shares=${steps.shares.shares}
+        -key-threshold=${steps.shares.threshold}
+      - ${program} operator ${rekey} -address=${address}
+      - ${program} operator ${rekey} -address=${address} -verify
+    labels: { done: The new shares apply, skip: Keep the current shares }
+    ifSkipped: The key holders can then unseal an old disk by mistake, which can undo every write since the rebuild.
+names:
+  rekey: 'product == "openbao" ? "rotate-keys" : "rekey"'

@@ -18,7 +18,7 @@ departs: >-
   sealwatch never restores, and never sees a key or a root token.
 rollback: >-
   The snapshot is only read, so you can begin again with empty nodes. An old data directory that turns up is newer than
-  the snapshot. Do not start it next to the rebuilt cluster: both have the same ID.
+  the snapshot. Do not start it next to the rebuilt cluster: it can overwrite that cluster.
 owner: the maintainers of sealwatch
 reviewed: 2026-12-30
 drillEvery: 365d

@@ -74,12 +74,12 @@ steps:
           1. Mount each data claim in a pod of your own, move its contents into a new folder there, and end your pod.
           2. Check that the StatefulSet has the image of ${inputs.version}.
       - else: |
-          1. Run these on every node.
-          2. Create an empty RAFT_PATH with the same owner.
+          1. Run these on every node. The data moves into a folder `old-…`, so the node starts empty on this disk.
+          2. Make sure that nothing can revert a node to a VM snapshot: its old data could overwrite the cluster.
       - 3. Put the external plugins of the snapshot's time into `plugin_directory`, or no node may become active.
     commands:
       - { only: kubernetes, run: "kubectl get statefulset,pvc -n ${space} -o wide" }
-      - else: mv RAFT_PATH RAFT_PATH.after-upgrade
+      - else: (cd RAFT_PATH && ls vault.db raft && flock -n vault.db mv vault.db raft "$(mktemp -d old-XXXXXX)")
       - { only: hosts, run: '${installCommand("", inputs.version)}' }
     labels: { done: Moved on every node }
   - id: emptied

@@ -8,6 +8,9 @@ import { viewRun } from "../../../../src/runs/engine/view.ts";
 import { damaged } from "../../../backup/dated-snapshot.ts";
 import { call } from "../../../cli/captured-io.ts";
 import { describeOnBoth } from "../../../support/real.ts";
+import { waitUntilSettled } from "../../../support/settled.ts";
+import { oldDisk, putDiskAside, startOnOldDisks } from "../../outages/old-disks.ts";
+import { write } from "../../outages/operator.ts";
 import { AUTO_UNSEALED, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
 import {
   answeredBy,
@@ -70,7 +73,7 @@ async function rebuildWithShares(product: ServerProduct): Promise<void> {
   await writeFile(newest, damaged(await readFile(newest)));
   await fixture.scrape();
 
-  await destroy(cluster.nodes.slice(0, 2));
+  for (const node of cluster.nodes.slice(0, 2)) await putDiskAside(node);
   await waitFor("no leader", async () => ((await healthOf(cluster, "vault-2")).standby ? true : undefined));
   const refused = await runDrill(fixture, { command }, {});
   expect(refused.ended.run).toMatchObject({ status: "finished", result: "stopped" });
@@ -87,7 +90,9 @@ async function rebuildWithShares(product: ServerProduct): Promise<void> {
 
   await destroy(cluster.nodes.slice(2));
   const hands = createHands(fixture, shell);
-  const carried = await runDrill(fixture, { command }, { ...hands.script, ...wrongSharesFirst(fixture, shell, hands) });
+  const fence = fenceOldDisks(fixture, shell);
+  const script = { ...hands.script, ...wrongSharesFirst(fixture, shell, hands), ...fence.script };
+  const carried = await runDrill(fixture, { command }, script);
 
   expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
   const said = await saidIn(fixture, carried);
@@ -104,6 +109,45 @@ async function rebuildWithShares(product: ServerProduct): Promise<void> {
     begun,
     verified: REBUILT,
   });
+  await fence.expectHarmless();
+}
+
+/** Moves the data aside on the old disk of vault-1, leaves that of vault-0 as it is, and replaces the key shares. */
+function fenceOldDisks({ cluster }: DrillFixture, shell: OperatorShell) {
+  const [untouched, emptied] = [cluster.node("vault-0"), cluster.node("vault-1")];
+  let shares: readonly string[] = [];
+  const script: Script = {
+    old_disks: async (moment) => {
+      await succeeds(shell, commandsOf(moment).join("").replace("OLD_RAFT_PATH", oldDisk(emptied)));
+      await doneBy("alice")(moment);
+    },
+    rekey: async (moment) => {
+      const [init = "", enter = "", verify = ""] = commandsOf(moment);
+      await succeeds(shell, init);
+      await succeeds(shell, enter, cluster.unsealKeys[0]);
+      const printed = await succeeds(shell, enter, cluster.unsealKeys[1]);
+      shares = [...printed.matchAll(/Key \d: ([\w+/=]+)/gu)].slice(0, 2).map(([, share = ""]) => share);
+      for (const share of shares) await succeeds(shell, verify, share);
+      await doneBy("alice")(moment);
+    },
+  };
+  const unseals = async (node: OpenBaoNode): Promise<boolean> => {
+    await waitFor(`${node.name} has a seal`, async () => (await sealOf(cluster, node)).initialized || undefined);
+    const codes = [];
+    for (const key of shares) codes.push((await cluster.call(node, "PUT", "sys/unseal", { key }, "")).statusCode);
+    return codes.join() === "200,200";
+  };
+  const expectHarmless = async (): Promise<void> => {
+    await write(cluster, "kept/rebuilt", { value: 3 });
+    await startOnOldDisks([emptied]);
+    expect(await unseals(emptied)).toBe(true);
+    await waitUntilSettled(cluster);
+    await startOnOldDisks([untouched]);
+    expect(await unseals(untouched)).toBe(false);
+    const read = async () => (await cluster.call(await cluster.activeNode(), "GET", "kept/rebuilt")).statusCode;
+    expect(await read()).toBe(200);
+  };
+  return { script, expectHarmless };
 }
 
 async function rebuildWithKey(product: ServerProduct): Promise<void> {
@@ -239,6 +283,7 @@ function createHands(fixture: DrillFixture, shell: OperatorShell): Hands {
       expect(await succeeds(shell, commandsOf(moment).join(" && "))).toMatch(/file-a\/[^]*kept\/[^]*token\//u);
       await doneBy("alice")(moment);
     },
+    old_disks: doneBy("alice"),
     join: async (moment) => {
       const [start, unseal] = commandsOf(moment);
       for (const node of cluster.nodes.slice(1)) {
@@ -330,15 +375,15 @@ type Past = Readonly<Record<"clusterId" | "version" | "client" | "revoked" | "la
  */
 async function live(cluster: OpenBaoCluster, takeSnapshot: () => Promise<unknown>): Promise<Past> {
   const active = await cluster.activeNode();
-  const write = async (path: string, body: object): Promise<void> =>
+  const post = async (path: string, body: object): Promise<void> =>
     expect((await cluster.call(active, "POST", path, body)).statusCode).toBe(204);
   const newClient = async () => await cluster.createToken('path "kept/*" { capabilities = ["read"] }');
-  await write("sys/mounts/kept", { type: "kv" });
-  await write("kept/before", { value: 1 });
+  await post("sys/mounts/kept", { type: "kv" });
+  await post("kept/before", { value: 1 });
   const [client, revoked] = [await newClient(), await newClient()];
   await takeSnapshot();
-  await write("kept/after", { value: 2 });
-  await write("auth/token/revoke", { token: revoked });
+  await post("kept/after", { value: 2 });
+  await post("auth/token/revoke", { token: revoked });
   const { cluster_id: clusterId, version } = await healthOf(cluster, active.name);
   return { clusterId, version, client, revoked, later: await newClient() };
 }

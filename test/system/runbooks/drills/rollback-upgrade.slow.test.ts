@@ -1,11 +1,15 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { describe, expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode, OpenBaoSeal, ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
+import { dataDirectory } from "../../../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { AUTO_UNSEALED, isSealed, startKms } from "./auto-unsealed.ts";
 import { answeredBy, runDrill, doneBy, fixedBy, waitForRun, type Script } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
+import { commandsOf } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
 import { backup, bao, identityOf, joined, led, NAME, read, saveSnapshot, versionsOf, write } from "./rollback-steps.ts";
 import { OFFERED, saidIn, startedNew, VERSIONS } from "./upgrade-steps.ts";
@@ -234,8 +238,9 @@ function untilOneIsEmpty(cluster: OpenBaoCluster): Script {
     loss: answeredBy("alice", "everything since the snapshot is lost"),
     stop_all: fixedBy(async () => await Promise.all(cluster.nodes.map(async (node) => await node.kill("SIGTERM")))),
     aside: async (moment) => {
+      const [move = "false"] = commandsOf(moment);
       for (const node of cluster.nodes) {
-        await node.removeData();
+        await promisify(execFile)("sh", ["-c", move.replace("RAFT_PATH", dataDirectory(node.directory))]);
         node.useBinary(requireBinary(`${cluster.product}-previous`));
       }
       await doneBy("alice")(moment);
