@@ -240,7 +240,7 @@ groups:
           runbook: lost-peer
         annotations:
           summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} has no contact with the leader: it may lack new data, and cannot forward requests."
-          description: "Next: Check the firewall: {{ $labels.vault_node }} and the leader must reach each other's cluster port (8201). Its data is not the cause of a network fault. No removal from raft now: {{ $labels.vault_node }} runs and has its data."
+          description: "Next: Check the firewall: {{ $labels.vault_node }} and the leader must reach each other's cluster port (8201). No removal from raft now: {{ $labels.vault_node }} runs and has its data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
       - alert: VaultDataRolledBack
         expr: |
@@ -254,8 +254,22 @@ groups:
           runbook: diagnose
         annotations:
           summary: "Nodes with old data took over {{ $labels.vault_cluster }}: the writes since its recovery are lost to clients, and {{ $labels.vault_node }} may hold the only copy."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='data-rolled-back'}` $labels.vault_cluster $labels.vault_node | query }}Copy the data directory of {{ $labels.vault_node }}, and wake the cluster's owner. The usual next step is not safe now: `sealwatch status` says why.{{ else }}First stop {{ $labels.vault_node }}, before their leader overwrites it. Copy the data directory of {{ $labels.vault_node }}, and wake the cluster's owner. If the owner wants those writes instead of all since the takeover, stop the nodes with old data, and repeat the recovery with the same `peers.json`.{{ end }} No removal from raft now: that gives up the lost writes, which only the cluster's owner may decide."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='data-rolled-back'}` $labels.vault_cluster $labels.vault_node | query }}Copy the data directory of {{ $labels.vault_node }}, and wake the cluster's owner. The usual next step is not safe now: `sealwatch status` says why.{{ else }}First stop {{ $labels.vault_node }}, before their leader overwrites it. Copy the data directory of {{ $labels.vault_node }}, and wake the cluster's owner. If the owner wants those writes instead of all since the takeover, stop the nodes with old data, and recover {{ $labels.vault_node }} without them, with `peers.json`.{{ end }} No removal from raft now: that gives up the lost writes, which only the cluster's owner may decide."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultNodeHasOldData
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="old-data"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultNodeHasOldData", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="old-data"}) == 0
+        for: 30s
+        labels:
+          severity: critical
+          runbook: recover-cluster
+        annotations:
+          summary: "{{ $labels.vault_node }} has data from before {{ $labels.vault_cluster }} was restored. If it becomes active, the writes since the restore are lost."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='old-data'}` $labels.vault_cluster $labels.vault_node | query }}Then start the runbook, which takes those nodes out of raft and lets them rejoin empty. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Stop every node that has old data now, even if {{ $labels.vault_cluster }} then has no quorum. Then start the runbook, which takes those nodes out of raft and lets them rejoin empty.{{ end }} No step-down now: {{ $labels.vault_node }} could become active with its old data."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/recover-cluster?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultDescriptorsLow
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="descriptors-low"}) == 1

@@ -2,20 +2,24 @@
 steps:
   - id: quiet
     title: Has the leader lost contact with it?
-    when: kind == "remove" && next.member_address == "" && next.verified
+    when: kind == "remove" && next.member_address == "" && next.verified && !still_runs
     wait: vault.raft-peers
     with: &node { node: "${next.node}" }
     until: "!result.peer_heard && !result.peer_healthy"
     every: 2s
     timeout: 2m
     onFailure: continue
-  - { id: remove, title: "${next.title}", when: removes, do: vault.raft-remove-peer, with: *node }
+  - id: remove
+    title: ${next.title}
+    when: removes
+    do: vault.raft-remove-peer
+    with: { node: "${next.node}", running: "${still_runs}" }
   - id: stop_old
     title: ${next.title}
     when: kind == "stop"
     remedy: { kind: stop, node: "${next.nodes}", outage: true, despite: [hanging-takeover] }
     manual:
-      - Nodes outside raft serve old secrets, and can elect their own leader.
+      - Nodes with old data serve old secrets, and can elect their own leader.
       - { only: kubernetes, say: "A pod cannot stay stopped: detach its old volume, and delete the pod." }
       - else: Run this on ${next.nodes}.
     commands: [{ only: kubernetes, run: "${deletePodCommand(next.nodes)}" }, { else: "${stopCommand(next.nodes)}" }]
@@ -97,6 +101,8 @@ steps:
 names:
   # A dry run has one round, and would otherwise never show the call.
   removes: kind == "remove" || (dry_run && kind == "ask-lost" && !for_quorum)
+  # Only a member with old data is removed while it runs.
+  still_runs: kind == "remove" && next.node_state in ["sealed", "unsealed"]
   pod_is_new: has(steps.old_pod) && has(steps.pod_now) && steps.pod_now.uid != steps.old_pod.uid
   pod_is_stranded: (host_is_down && !pod_is_new) || steps.?pod_now.?terminating.orValue(false)
   claim_seen: has(steps.claims) && steps.claims.data_uid != ""

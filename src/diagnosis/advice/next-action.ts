@@ -8,6 +8,7 @@ import type { Evaluation, FoundProblem } from "../evaluation/evaluation.ts";
 import { viewOf } from "../observation/leader-status.ts";
 import { firstQuotes, type LogQuote, type StandingError } from "../logs/log-quote.ts";
 import { PROBLEMS } from "../problems/index.ts";
+import { diskCheckOf } from "../guards/disk-check.ts";
 import type { Prohibition } from "../guards/prohibitions.ts";
 import { commandOf } from "../recovery/command.ts";
 import type { CurrentStep } from "../recovery/current-step.ts";
@@ -75,7 +76,9 @@ function usualAction(
   const { cluster, operations } = evaluation;
   if (advised === undefined && step.kind === "done") return undefined;
   const action = warnOnce(
-    advised ? adviceAction({ cluster, prohibitions }, advised) : stepAction(evaluation, step, prohibitions),
+    advised
+      ? adviceAction({ cluster, prohibitions }, advised)
+      : withDiskCheck(evaluation, step, stepAction(evaluation, step, prohibitions)),
   );
   const isRecovery = RECOVERY_RUNBOOKS.has(action.runbook?.id);
   const run = step.run ?? (isRecovery || action.runbook?.id === "upgrade" ? operations?.upgrade?.run : undefined);
@@ -213,6 +216,22 @@ function stepAction(evaluation: Evaluation, step: CurrentStep, prohibitions: rea
     warning: warningOf(step, prohibitions),
     run: null,
     runbook: own && own.id !== "diagnose" ? own : { id: RECOVERY_RUNBOOK, inputs: { cluster } },
+  };
+}
+
+const KEEPS_DATA: ReadonlySet<StepKind> = new Set(["start", "unseal", "restart", "migrate", "update"]);
+
+/** SAFETY: the check replaces the step's command, which the run shows once a person has confirmed the check. */
+function withDiskCheck(evaluation: Evaluation, step: CurrentStep, action: NextAction): NextAction {
+  const check = KEEPS_DATA.has(orderedKind(step)) ? diskCheckOf(evaluation, step.nodes) : undefined;
+  if (check === undefined) return action;
+  const following = action.title.charAt(0).toLowerCase() + action.title.slice(1);
+  return {
+    ...action,
+    title: `Check the disk of ${check.nodes.join(", ")}.`,
+    advice: `${check.reason} ${check.advice} Only if the check passes, ${following} The run has the commands.`,
+    where: check.command === "" ? "" : "Run:",
+    command: check.command,
   };
 }
 

@@ -20,6 +20,8 @@ export type Member = AutopilotReport & {
   readonly address: string;
   readonly voter: boolean;
   readonly leader: boolean;
+  /** Its raft term, as autopilot reports it. Only the leader's is kept. */
+  readonly term?: number | undefined;
 };
 
 /** Leaves time to find the leader and then query it once before the deadline. */
@@ -63,6 +65,9 @@ export function toMembers(
     address: server.address,
     voter: server.voter,
     leader: server.leader,
+    ...(autopilot?.leader === server.nodeId && {
+      term: autopilot.servers.find(({ id }) => id === server.nodeId)?.lastTerm || undefined,
+    }),
     ...(autopilot === undefined
       ? { healthy: undefined, lastContactMs: undefined }
       : autopilotReport(autopilot, server.nodeId)),

@@ -1,5 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { defineFact } from "./fact.ts";
+import { readLeaderStart, START_METRICS, type LeaderStart } from "./leader-start.ts";
 import { viewOf } from "../observation/leader-status.ts";
 import type { NativeSample } from "../observation/reads.ts";
 
@@ -22,6 +23,7 @@ export type Processes = {
   readonly byNode: Readonly<Record<string, Process>>;
   /** The oldest first. A restart shows when its node leads again. */
   readonly restarts: readonly Restart[];
+  readonly leaderStart?: LeaderStart | undefined;
 };
 
 /** The names lack the prefix `process_`. Go's library reports all of them on Linux, and some on Windows. */
@@ -43,9 +45,10 @@ const NODE_RETENTION_MS = 86_400_000;
 
 export const processes = defineFact<Processes>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
-  native: NAMES,
+  native: [...NAMES, ...START_METRICS],
   comparesCounters: true,
-  read: async ({ active, native, observation }, before) => {
+  read: async (reads, before) => {
+    const { active, native, observation } = reads;
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
     const { status, clockSkewSeconds = 0 } = viewOf(observation.nodes, leader) ?? {};
     const state = {
@@ -55,7 +58,12 @@ export const processes = defineFact<Processes>({
       at: observation.at,
       skewMs: clockSkewSeconds * 1000,
     };
-    return updateProcesses(state, before?.value);
+    const updated = updateProcesses(state, before?.value);
+    const startedAt = (updated.byNode[leader]?.startedAt ?? NaN) - state.skewMs;
+    if (Number.isNaN(startedAt)) return updated;
+    const known = before?.value.leaderStart;
+    const isKnown = known?.node === leader && Math.abs(known.startedAt - startedAt) < SAME_START_MS;
+    return { ...updated, leaderStart: isKnown ? known : await readLeaderStart(reads, startedAt) };
   },
   whyNever: ({ leader, byNode }) => (Object.hasOwn(byNode, leader) ? undefined : "the metrics have no process_*"),
 });

@@ -1,6 +1,7 @@
 import { isNodeUnsealed } from "../facts/operations.ts";
 import type { Evaluation } from "../evaluation/evaluation.ts";
 import { hasConfirmedLeader, viewOf } from "../observation/leader-status.ts";
+import { staleMembers } from "../observation/raft-disks.ts";
 import { canElect, votersInState } from "../observation/topology.ts";
 
 /** Why a node must not be started or unsealed with the data that it has; undefined if it may. */
@@ -8,6 +9,8 @@ export function objectToOldData(
   { topology, leaderStatus, raftHistory, members, at }: Evaluation,
   node: string,
 ): string | undefined {
+  if (staleMembers(raftHistory).includes(node))
+    return `${node} has data from before a restore, and can only rejoin empty.`;
   if (topology.nonMembers.includes(node)) {
     if (raftHistory?.rollback !== undefined) return `${node} lacks the newest writes.`;
     return hasConfirmedLeader(leaderStatus)

@@ -1,6 +1,7 @@
 import { tailor } from "../../lib/cluster-setup.ts";
 import { keepsData, REMEDIES } from "../../lib/remedy.ts";
 import { isNodeUnsealed } from "../facts/operations.ts";
+import { diskCheckOf } from "./disk-check.ts";
 import { objectToLoss } from "./instructions.ts";
 import type { FoundProblem, Evaluation } from "../evaluation/evaluation.ts";
 import { hasConfirmedLeader } from "../observation/leader-status.ts";
@@ -95,13 +96,22 @@ function checkAdvice(evaluation: Evaluation, order: ProblemRemedy): Decision {
       : [{ node, why, text: refusal(order, node, why), ofAll: refusal(order, undefined, why) }];
   });
   const [first] = objections;
-  if (first === undefined) return { allowed: targets };
+  if (first === undefined) return { allowed: targets, ...withDiskCheck(evaluation, order, targets) };
   const allowed = targets.filter((name) => objections.every(({ node }) => node !== name));
   if (order.at === "closed-nodes" && allowed.length > 0) {
     const limited = `Only ${allowed.join(", ")}: ${fill(order.text, evaluation)}`;
     return { allowed, instead: [limited, ...objections.map(({ text }) => text)].join(" ") };
   }
   return { allowed: [], why: first.why, instead: order.at === undefined ? first.text : (first.ofAll ?? first.text) };
+}
+
+/** The command of the check needs the cluster's settings, which only the next step has. */
+function withDiskCheck(evaluation: Evaluation, order: ProblemRemedy, nodes: readonly string[]): Partial<Decision> {
+  const check = keepsData(order.orders) ? diskCheckOf(evaluation, nodes) : undefined;
+  const advice = fill(order.text, { ...evaluation, node: order.found.node });
+  return check === undefined
+    ? {}
+    : { instead: `${check.reason} First make the check that \`sealwatch status\` shows. Only if it passes: ${advice}` };
 }
 
 /** From stopping the nodes for `peers.json` until the first leader, only the recovery knows which nodes may run. */

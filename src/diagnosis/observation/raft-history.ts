@@ -3,15 +3,12 @@ import type { Dated } from "../facts/fact.ts";
 import type { Member } from "../facts/members.ts";
 import type { Progress } from "../facts/progress.ts";
 import { viewOf } from "./leader-status.ts";
+import { memberOf } from "./membership.ts";
 import type { NodeView } from "./observation.ts";
-import {
-  findRollback,
-  updateRollback,
-  LeaderPosition,
-  Rollback,
-  soleLeader,
-  type RollbackInput,
-} from "./raft-rollback.ts";
+import { Disk, diskOf, Fork, replaceDisk, updateDisks } from "./raft-disks.ts";
+import { activeSince, LeaderPosition, newestIndex, soleLeader, termOf, type RaftObservation } from "./raft-leader.ts";
+import { findRestore } from "./raft-restore.ts";
+import { findRollback, isHolderInCharge, updateRollback, Rollback } from "./raft-rollback.ts";
 
 const NonMember = z.object({
   name: z.string(),
@@ -32,11 +29,13 @@ export const RaftHistory = z.object({
   nonMembers: z.array(NonMember),
   leader: LeaderPosition.optional(),
   rollback: Rollback.optional(),
+  disks: z.array(Disk).optional(),
+  fork: Fork.optional(),
 });
 
 export type RaftHistory = z.infer<typeof RaftHistory>;
 
-type HistoryInput = RollbackInput & {
+type HistoryInput = RaftObservation & {
   readonly last: {
     readonly raftHistory?: Dated<RaftHistory>;
     readonly members?: Dated<readonly Member[]>;
@@ -54,22 +53,40 @@ const MAX_NON_MEMBERS = 50;
 export function updateRaftHistory(state: HistoryInput): RaftHistory {
   const stored = state.formerId === undefined ? state.last.raftHistory?.value : undefined;
   const before = stored ?? firstHistory(state);
-  const suspected = before.rollback ?? findRollback(state, before);
-  const rollback = suspected && updateRollback(state, suspected);
+  if (before.rollback !== undefined) return followRollback(state, before, before.rollback);
+  if (wasUndone(state, before)) return { trackedSince: before.trackedSince, members: [], nonMembers: [] };
+  const restore = findRestore(state, before);
+  const base = restore === undefined ? before : { ...before, ...restore, leader: undefined };
+  const history = { ...base, disks: updateDisks(state, base) };
+  const rollback = findRollback(state, history, base);
+  return rollback === undefined ? withLeader(history, state) : followRollback(state, history, rollback);
+}
+
+/** While a rollback lasts, the history keeps what the last rightful leader reported. */
+function followRollback(state: HistoryInput, before: RaftHistory, suspected: Rollback): RaftHistory {
+  const rollback = updateRollback(state, suspected);
   if (rollback !== undefined) {
     const others = rollback.staleNodes.filter((node) => before.nonMembers.every(({ name }) => name !== node));
     return { ...before, rollback, nonMembers: [...before.nonMembers, ...others.map((name) => ({ name }))] };
   }
-  if (wasRestored(state, before)) return { trackedSince: before.trackedSince, members: [], nonMembers: [] };
-  const leader = soleLeader(state);
-  return { ...(leader === undefined ? before : withLeader(before, leader, state)), rollback };
+  if (before.rollback === undefined) return withLeader(before, state);
+  // If the owner has chosen the other side's data, nothing that was known of the disks applies any more.
+  const isHolderKept = isHolderInCharge(state, suspected);
+  const disks = (isHolderKept ? (before.disks ?? []) : []).map((disk) => {
+    if (!suspected.staleNodes.includes(disk.name)) return { ...disk, index: 0 };
+    return memberOf(state, disk.name) === undefined ? replaceDisk(disk) : { ...disk, staleSince: suspected.at };
+  });
+  const history = { ...before, disks, fork: isHolderKept ? before.fork : undefined, leader: undefined };
+  return withLeader({ ...history, disks: updateDisks(state, history), rollback }, state);
 }
 
 /**
  * Detects that a recovery was undone: the last leader runs on an older copy of its data, and needs its old peers again.
  */
-function wasRestored({ leaderStatus, nodes }: HistoryInput, { leader }: RaftHistory): boolean {
-  if (leader === undefined || leaderStatus.by === "itself") return false;
+function wasUndone({ leaderStatus, nodes }: HistoryInput, history: RaftHistory): boolean {
+  const { leader, nonMembers } = history;
+  if (leader === undefined || leaderStatus.by === "itself" || nonMembers.length === 0) return false;
+  if (diskOf(history, leader.name)?.wasEmpty === true) return false;
   const indexOf = (name: string): number => {
     const { raftCommittedIndex = 0, raftAppliedIndex = 0 } = viewOf(nodes, name)?.status?.leader ?? {};
     return Math.max(raftCommittedIndex, raftAppliedIndex);
@@ -77,15 +94,23 @@ function wasRestored({ leaderStatus, nodes }: HistoryInput, { leader }: RaftHist
   return indexOf(leader.name) > 0 && nodes.every(({ name }) => indexOf(name) < leader.index);
 }
 
-function withLeader(before: RaftHistory, leader: NodeView, state: HistoryInput): RaftHistory {
-  const index = leader.status?.leader?.raftAppliedIndex;
+function withLeader(before: RaftHistory, state: HistoryInput): RaftHistory {
+  const leader = soleLeader(state);
+  if (leader === undefined) return before;
   const listed = "value" in state.facts.members ? withMembers(before, state.facts.members, state) : undefined;
   const nonMembers = listed?.nonMembers ?? before.nonMembers.filter(({ name }) => !replicates(state, name, before));
   return {
     ...(listed ?? before),
     nonMembers: nonMembers.filter(({ name }) => name !== leader.name),
-    leader: index === undefined ? before.leader : { name: leader.name, index },
+    leader: positionOf(leader, state, before.leader),
   };
+}
+
+/** A deposed leader that still claims the role does not move the position back. */
+function positionOf(leader: NodeView, state: HistoryInput, last?: LeaderPosition): LeaderPosition | undefined {
+  const index = leader.status?.leader?.raftAppliedIndex;
+  if (index === undefined || newestIndex(leader) < (last?.index ?? 0)) return last;
+  return { name: leader.name, index, since: activeSince(leader), term: termOf(state, leader) ?? last?.term };
 }
 
 /** Versions before 1.2.0 remembered only the last member list. */

@@ -6,6 +6,7 @@ import { withoutRole, type NodeState } from "./node-state.ts";
 import { storageOf } from "./observation.ts";
 import type { Observation, NodeView } from "./observation.ts";
 import type { ClusterState } from "../evaluation/problem.ts";
+import { staleMembers } from "./raft-disks.ts";
 import { findNonMembers, type RaftHistory } from "./raft-history.ts";
 import { findWaitingPods } from "./waiting-pods.ts";
 
@@ -119,8 +120,13 @@ function topologyMembersOf(sources: TopologySources): readonly TopologyMember[] 
       sources,
       listed.map(({ name }) => name),
     )?.waiting ?? [];
+  const { rollback } = sources.history ?? {};
+  const stale = [...staleMembers(sources.history), ...(rollback?.staleNodes ?? [])];
   return listed.map(({ name, member }) => {
     const node = nodes.find((each) => each.name === name);
+    // A node with old data must not come back, so no quorum counts on it.
+    if (stale.includes(name) && (rollback === undefined || seatState(node) !== "unsealed"))
+      return { name, voter: member?.voter ?? true, state: "removed", health: "lost" };
     const state = waiting.includes(name) ? "waiting" : seatState(node);
     const own = { isUnsealed: node && state === "unsealed", progress: progress[name] };
     const health = isCurrent && member !== undefined ? evaluateMember(member, own, at) : (HEALTH[state] ?? "lost");

@@ -1,4 +1,6 @@
 import { hasConfirmedLeader, knowsNoLeader } from "../observation/leader-status.ts";
+import { committedIndexOf } from "../facts/progress.ts";
+import { appliedIndex } from "../observation/raft-leader.ts";
 import { defineProblem, type ClusterState } from "../evaluation/problem.ts";
 import { topologyOf } from "../observation/topology.ts";
 
@@ -10,6 +12,12 @@ const WITHOUT_ADDRESS = {
   helps: "Check the connection from {node} to the storage, where it reads the active node's address.",
 };
 
+/** The next poll shows whether the node was only queried a moment after the leader. */
+const AHEAD = {
+  helps:
+    "{node} reports a higher raft index than the leader, as a node on an old disk does. Do not force a step-down. Check the status again in a few seconds.",
+};
+
 /**
  * HashiCorp's standbys report this with status 474. OpenBao's do not, and an OpenBao standby that gets no data is
  * reported as `stalled-standby`. If raft has a wrong address for the node, `misplaced-member` says so and has the fix.
@@ -19,8 +27,7 @@ export const cutOffStandby = defineProblem({
   severity: "warning",
   traits: { recovery: "node", doctorRule: "members" },
   says: "{node} of {cluster} has no contact with the leader: it may lack new data, and cannot forward requests.",
-  helps:
-    "Check the firewall: {node} and the leader must reach each other's cluster port ({port}). Its data is not the cause of a network fault.",
+  helps: "Check the firewall: {node} and the leader must reach each other's cluster port ({port}).",
   forbids: { remove: "{node} runs and has its data" },
   explains: ["stalled-standby"],
   runbook: "lost-peer",
@@ -29,14 +36,16 @@ export const cutOffStandby = defineProblem({
   settlesMs: 180_000,
   find: (state) => {
     const { nodes, leaderStatus } = state;
-    if (!hasConfirmedLeader(leaderStatus)) return [];
+    // During a rollback the nodes have different data, and so do not agree on the leader.
+    if (!hasConfirmedLeader(leaderStatus) || state.last.raftHistory?.value.rollback !== undefined) return [];
     return nodes.flatMap((node) => {
       const { name, membership, status } = node;
       const finding = { node: name, detail: `${leaderStatus.node} leads` };
       if (knowsNoLeader(node, leaderStatus) && topologyOf(state).ha === "lock")
         return [{ ...finding, ...WITHOUT_ADDRESS }];
       const isCutOff = status?.health?.haConnectionHealthy === false || isCutOneWay(state, name);
-      return membership !== "stranger" && status?.state === "standby" && isCutOff ? [finding] : [];
+      if (membership === "stranger" || status?.state !== "standby" || !isCutOff) return [];
+      return [appliedIndex(node) > (committedIndexOf(state) ?? Infinity) ? { ...finding, ...AHEAD } : finding];
     });
   },
 });

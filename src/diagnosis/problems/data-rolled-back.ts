@@ -1,13 +1,15 @@
 import { isNodeUnsealed } from "../facts/operations.ts";
 import { timeOf } from "../evaluation/intentional-seal.ts";
-import { defineProblem } from "../evaluation/problem.ts";
+import { defineProblem, type Problem } from "../evaluation/problem.ts";
+import { toPeersJson } from "../recovery/peers-json.ts";
 
 const KEEP = { remove: "that gives up the lost writes, which only the cluster's owner may decide" };
 
 /**
- * Nodes that a recovery left out were started with their old data, and outvoted the survivor. All nodes look healthy.
+ * Nodes were started on disks from before a rebuild, a recovery or their replacement, and one of them became the leader.
+ * All nodes look healthy.
  */
-export const dataRolledBack = defineProblem({
+export const dataRolledBack: Problem = defineProblem({
   name: "data-rolled-back",
   severity: "critical",
   traits: { recovery: "first" },
@@ -18,7 +20,7 @@ export const dataRolledBack = defineProblem({
     {
       orders: "stop",
       at: "chosen-nodes",
-      text: "If the owner wants those writes instead of all since the takeover, stop the nodes with old data, and repeat the recovery with the same `peers.json`.",
+      text: "If the owner wants those writes instead of all since the takeover, stop the nodes with old data, and recover {node} without them, with `peers.json`.",
     },
   ],
   forbids: KEEP,
@@ -34,8 +36,11 @@ export const dataRolledBack = defineProblem({
         ? ""
         : `; lost: what was written between ${timeOf(lostFrom, at)} and ${timeOf(rollback.at, at)}`;
     const isExposed = nodes.some((node) => staleNodes.includes(node.name) && isNodeUnsealed(node));
-    return holders.map(({ name }) => ({
+    const names = holders.map(({ name }) => name);
+    const peers = toPeersJson(names, last.members?.value ?? []).replaceAll(/\n\s*/gu, "");
+    return names.map((name) => ({
       node: name,
+      helps: `${dataRolledBack.helps} The content of \`raft/peers.json\` is then \`${peers}\`.`,
       since: rollback.at,
       detail: `old data: ${staleNodes.join(", ")}${period}`,
       ...(isExposed && { forbids: { ...KEEP, unseal: "the nodes with old data would overwrite it" } }),

@@ -62,6 +62,7 @@ import { noStandby } from "./no-standby.ts";
 import { noTelemetry } from "./no-telemetry.ts";
 import { nodeWithoutStorage } from "./node-without-storage.ts";
 import { nonMember } from "./non-member.ts";
+import { oldData } from "./old-data.ts";
 import { openCeremony } from "./open-ceremony.ts";
 import { outdatedSeal } from "./outdated-seal.ts";
 import { outdatedVersion } from "./outdated-version.ts";
@@ -128,6 +129,7 @@ export const PROBLEMS: readonly Problem[] = [
   crlExpires,
   cutOffStandby,
   dataRolledBack,
+  oldData,
   descriptorsLow,
   diskFull,
   diskLow,

@@ -1,5 +1,7 @@
 import { hasConfirmedLeader } from "../observation/leader-status.ts";
 import { defineProblem } from "../evaluation/problem.ts";
+import { initialHistory } from "../recovery/current-step.ts";
+import { without } from "../recovery/history.ts";
 import { topologyOf, votersInState, canElect } from "../observation/topology.ts";
 
 export const majoritySealed = defineProblem({
@@ -31,7 +33,9 @@ export const majoritySealed = defineProblem({
   settlesMs: 60_000,
   find: (state) => {
     const topology = topologyOf(state);
-    const sealed = votersInState(topology, "sealed", "waiting");
+    // A recovery with `peers.json` forbids unsealing the nodes that it leaves out, so the quorum cannot count on them.
+    const { excluded } = initialHistory({ operations: state.last.operations?.value });
+    const sealed = without(votersInState(topology, "sealed", "waiting"), excluded);
     // A node that does not respond may still vote, unless the others show that nobody leads.
     const isCertain = state.leaderStatus.by === "nobody" && topology.recovery === "unseal";
     const able = isCertain ? votersInState(topology, "unsealed") : votersInState(topology, "unsealed", "unreachable");

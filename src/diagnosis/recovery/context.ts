@@ -32,7 +32,7 @@ export function buildContext(state: RecoveryState, intent: Intent, before: Histo
     members: members.map((node) => ({
       name: node.name,
       voter: node.role === "voter",
-      health: isMissing(node) ? "lost" : "healthy",
+      health: isMissing(node) || node.hasOldData === true ? "lost" : "healthy",
     })),
   });
   const seals = state.seals.filter(({ isReopening }) => !(isReopening && intent.isReopening === true));

@@ -33,7 +33,7 @@ export function currentStep(evaluation: Evaluation): CurrentStep {
 }
 
 /** The history with which a recovery begins. */
-export function initialHistory({ operations }: Evaluation): History {
+export function initialHistory({ operations }: Pick<Evaluation, "operations">): History {
   const { recovery } = operations ?? {};
   const session = recovery === undefined || recovery.status === "over" ? undefined : parseSession(recovery.session);
   return session === undefined ? NO_HISTORY : inheritHistory(session.history);

@@ -4,6 +4,7 @@ import { SEALED_ON_PURPOSE } from "../evaluation/intentional-seal.ts";
 import { advertisedLeaders } from "../observation/leader-status.ts";
 import { isLogQuoted } from "../logs/log-quote.ts";
 import { objectToOldData } from "../guards/old-data.ts";
+import { oldData } from "../problems/old-data.ts";
 import { unhealthyNodes, type RecoveryContext } from "./context.ts";
 import {
   namesOf,
@@ -96,6 +97,8 @@ function describeCause(
 function findProblem(evaluation: Evaluation, step: RecoveryStep): FoundProblem | undefined {
   const { kind, subject, problem, following = kind } = step;
   const [node] = step.nodes;
+  const stale = evaluation.problems.find((found) => found.name === oldData.name && found.node === node);
+  if (kind === "stop" && stale !== undefined) return stale;
   if (kind === "update" || subject === "update") return updateProblemOf(evaluation, node ?? "");
   const isOfNode = kind === "fix" && subject !== "join" && (following === "fix" || following === "wait");
   if (isOfNode && problem === undefined && node !== undefined) return problemOf(evaluation, node);
@@ -104,7 +107,8 @@ function findProblem(evaluation: Evaluation, step: RecoveryStep): FoundProblem |
 
 /** Returns sentences such as "vault-1, vault-2 are not listening. vault-0 is sealed." */
 export function describeNodes({ leader }: RecoveryContext, nodes: readonly RecoveryNode[]): string {
-  const phraseOf = ({ state, role, isHealthy, isOutdated = false }: RecoveryNode): string => {
+  const phraseOf = ({ state, role, hasOldData, isHealthy, isOutdated = false }: RecoveryNode): string => {
+    if (hasOldData === true) return `${STATES[state]}, with data from before the restore`;
     if (role === "non-member" && state !== "removed") return `${STATES[state]}, and outside raft`;
     if (isOutdated) return `${STATES[state]}, with an outdated version or seal`;
     if (state !== "unsealed" || isHealthy || leader === undefined) return STATES[state];

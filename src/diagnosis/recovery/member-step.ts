@@ -16,6 +16,7 @@ const FIX: MemberStep = { kind: "fix", subject: "health" };
  */
 // oxlint-disable-next-line complexity -- one line a state
 export function memberStep(context: RecoveryContext, node: RecoveryNode): MemberStep | undefined {
+  if (node.hasOldData === true) return context.leader === undefined ? undefined : { kind: "remove" };
   // Rejoining with empty data is safe whether or not the node is a member.
   if (node.mayBeStale && context.membership === "assumed" && hasFailed(context.history, "fix", node.name))
     return { kind: "rejoin" };

@@ -15,6 +15,7 @@ const RULES: readonly Rule[] = [
   respectDecisions,
   fixProblem("first"),
   questionRecovery,
+  stopStaleMembers,
   stopOldData,
   fixKms,
   continueRecovery,
@@ -90,6 +91,18 @@ function questionRecovery({ history: { peers }, nodes, leader }: RecoveryContext
   const hasReturned = nodes.some((node) => peers.lost.includes(node.name) && runsWithData(node));
   const isOpen = peers.decision === "doubted" || leader !== undefined || (hasReturned && peers.stage === "stopped");
   return isOpen ? { kind: "ask-recovery", nodes: peers.survivors } : undefined;
+}
+
+/**
+ * A member with old data can win the next election, so it is stopped even if that costs the quorum. A pod cannot stay
+ * stopped, so it is removed while it runs if the others can do without it.
+ */
+function stopStaleMembers({ members, leader, isOnKubernetes }: RecoveryContext): RecoveryStep | undefined {
+  const stale = members.filter(({ hasOldData }) => hasOldData === true);
+  const isSpare = stale.length === 1 && members.every((node) => node.isHealthy || stale.includes(node));
+  if (isOnKubernetes && leader !== undefined && isSpare) return undefined;
+  const nodes = namesOf(stale.filter((node) => node.mayStop && !isMissing(node)));
+  return nodes.length === 0 ? undefined : { kind: "stop", nodes };
 }
 
 /**
@@ -200,10 +213,10 @@ function restoreLeader(context: RecoveryContext): RecoveryStep | undefined {
   if (leader !== undefined) return undefined;
   if (unsealedVoters(context).length >= needed) return awaitElection(context);
   if (!context.isQuorumLost || members.some(({ name }) => untouchable.includes(name))) return end(context);
-  const unasked = without(namesOf(members.filter(isMissing)), history.gone);
+  const unasked = without(namesOf(members.filter((node) => isMissing(node) && node.hasOldData !== true)), history.gone);
   const isEmpty = members.every(({ state }) => state === "uninitialized");
   if (unasked.length > 0 && !isEmpty) return { kind: "ask-lost", nodes: unasked, subject: "quorum" };
-  const survivors = namesOf(members.filter(runsWithData));
+  const survivors = namesOf(members.filter((node) => runsWithData(node) && node.hasOldData !== true));
   return { kind: survivors.length === 0 ? "restore" : "copy-data", nodes: survivors };
 }
 

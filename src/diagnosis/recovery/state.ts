@@ -15,6 +15,7 @@ import { hangingTakeover } from "../problems/hanging-takeover.ts";
 import { outdatedSeal } from "../problems/outdated-seal.ts";
 import { outdatedVersion } from "../problems/outdated-version.ts";
 import { reportsOtherSeal } from "../observation/node-history.ts";
+import { staleMembers } from "../observation/raft-disks.ts";
 import type { Topology, TopologyMember } from "../observation/topology.ts";
 
 /**
@@ -70,6 +71,8 @@ export type RecoveryNode = {
   readonly mayStop: boolean;
   /** The node's data may date from before a recovery, and no member list confirms or rules that out. */
   readonly mayBeStale: boolean;
+  /** The node is a member, but is known to have data from before a restore. That data counts as lost. */
+  readonly hasOldData?: boolean;
 };
 
 /** Everything about a cluster that the choice of the next step depends on. */
@@ -144,7 +147,8 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
   const state = member?.state === "waiting" ? "waiting" : stateOf(evaluation, name, member);
   const role = roleOf(evaluation, name, member);
   const problem = problemOf(evaluation, name);
-  const outage = leader === undefined || role === "non-member";
+  const hasOldData = staleMembers(evaluation.raftHistory).includes(name);
+  const outage = leader === undefined || role === "non-member" || hasOldData;
   const stop = { kind: "stop", nodes: [name], outage, despite: [hangingTakeover.name], begun: false } as const;
   return {
     name,
@@ -159,6 +163,7 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
     startedAt: startOf(evaluation, name),
     isInContact: (raftMemberOf(evaluation, name)?.lastContactMs ?? Infinity) < LAST_CONTACT_MS,
     isConfigured: view !== undefined,
+    hasOldData,
     mayStop: objectToInstruction(evaluation, stop) === undefined,
     mayBeStale: role !== "non-member" && objectToOldData(evaluation, name) !== undefined,
   };

@@ -1,6 +1,7 @@
 import type { Evaluation } from "../evaluation/evaluation.ts";
 import { committedIndexOf } from "../facts/progress.ts";
 import type { NodeState } from "../observation/node-state.ts";
+import { staleMembers } from "../observation/raft-disks.ts";
 import type { NodeView, ConnectionFailure, NodeStatus } from "../observation/observation.ts";
 
 export type NodeStatusView = {
@@ -27,7 +28,8 @@ export function buildNodeViews(evaluation: Evaluation): readonly NodeStatusView[
 
 function lagOf({ name, membership, status }: NodeView, evaluation: Evaluation): Pick<NodeStatusView, "lag"> {
   const { ha, entry, nonMembers } = evaluation.topology;
-  const isMember = membership !== "stranger" && !nonMembers.includes(name);
+  const isMember =
+    membership !== "stranger" && ![...nonMembers, ...staleMembers(evaluation.raftHistory)].includes(name);
   const isBalancer = entry?.kind === "balancer" && entry.name === name;
   if (ha !== "raft" || status?.state !== "standby" || !isMember || isBalancer) return {};
   const [committed, applied] = [committedIndexOf(evaluation), status.leader?.raftAppliedIndex];
@@ -41,6 +43,7 @@ function withRole(
 ): NodeStatusView {
   if (entry?.kind === "balancer" && entry.name === node.name && ["active", "standby"].includes(node.state))
     return { ...node, word: "load balancer" };
+  if (staleMembers(raftHistory).includes(node.name)) return { ...node, word: `${node.word}, old data`, detail: "" };
   if (nonMembers.includes(node.name) && node.state !== "removed" && node.state !== "uninitialized")
     return raftHistory?.rollback === undefined
       ? { ...node, word: `${node.word}, not a member`, detail: "can only join empty" }

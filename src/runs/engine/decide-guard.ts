@@ -12,12 +12,15 @@ import type { Guard, OpenRun, Values } from "./run.ts";
 export function recordGuard(command: Command<"record-check">, run: OpenRun, before: Guard, program: Program): Decision {
   const { step, at, outcome } = command;
   const objection = objectionIn(outcome, before);
-  const guard = guardAfter(before, objection);
+  const check = checkIn(outcome, before);
+  const guard = guardAfter(before, objection, check !== "" || isStillAsked(outcome, before));
   const prohibition = `${prohibitionOf(guard.remedy)}: ${objection}\nThis step continues by itself when it is safe.`;
   const isReworded = objection !== "" && outcome.ok && "text" in run.phase && run.phase.text !== prohibition;
   if (guard.state === before.state && !isReworded) return nothing;
   if (guard.state === "confirming") {
-    const text = `*Point of no return.* ${guard.remedy.irreversible} Continue to see the instruction.`;
+    const { irreversible } = guard.remedy;
+    const warning = irreversible && `*Point of no return.* ${irreversible} Continue to see the instruction.`;
+    const text = [check, warning].filter(Boolean).join("\n");
     const answer: AnswerSpec = guard.remedy.typed ? { type: "string" } : { type: "enum", options: [CONTINUE] };
     return emit({ type: "AskBegun", at, step, text, answer, guard });
   }
@@ -51,8 +54,22 @@ function objectionIn(outcome: Outcome<Values>, { remedy, state }: Guard): string
   return `sealwatch cannot tell whether that is safe (${outcome.ok ? "no verdict" : outcome.failure.message}).`;
 }
 
-function guardAfter(before: Guard, objection: string): Guard {
-  const mustConfirm = before.remedy.irreversible !== undefined && !before.isConfirmed;
+/**
+ * What a person must check before the instruction is shown; empty if nothing. An instruction that people may be carrying
+ * out is not interrupted for it.
+ */
+function checkIn(outcome: Outcome<Values>, { wasShown }: Guard): string {
+  const check = outcome.ok && !wasShown ? outcome.value["check_first"] : undefined;
+  return typeof check === "string" ? check : "";
+}
+
+/** A failed reading does not answer the open question. */
+function isStillAsked({ ok }: Outcome<Values>, { state }: Guard): boolean {
+  return !ok && state === "confirming";
+}
+
+function guardAfter(before: Guard, objection: string, needsCheck: boolean): Guard {
+  const mustConfirm = (before.remedy.irreversible !== undefined || needsCheck) && !before.isConfirmed;
   const state = objection === "" ? (mustConfirm ? "confirming" : "shown") : "withdrawn";
   if (state === before.state) return before;
   return { ...before, state, revision: before.revision + 1, wasShown: before.wasShown || state === "shown" };

@@ -13,7 +13,14 @@ const LOCK_EVERY_MS = 5000;
 
 /** Work that the engine wants the runner to do. The runner does not start a second one with the same `key`. */
 export type Effect = { readonly key: string; readonly step: string } & (
-  | { readonly type: "read"; readonly call: ResolvedCall; readonly everyMs?: number; readonly watch?: ResolvedCall }
+  | {
+      readonly type: "read";
+      readonly call: ResolvedCall;
+      readonly everyMs?: number;
+      readonly watch?: ResolvedCall;
+      /** The check is part of a runbook's goal. */
+      readonly isGoal?: boolean;
+    }
   | {
       readonly type: "poll";
       readonly call: ResolvedCall;
@@ -83,7 +90,7 @@ function stepEffects(run: OpenRun): readonly Effect[] {
   };
   switch (phase.name) {
     case "checking":
-      return [{ ...common, type: "read", call: phase.call }];
+      return [{ ...common, type: "read", call: phase.call, ...(phase.goal && { isGoal: true }) }];
     case "waiting":
       return [{ ...common, type: "poll", call: phase.call, everyMs: phase.everyMs }];
     case "manual":

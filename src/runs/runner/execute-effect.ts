@@ -1,4 +1,5 @@
 import { ProgramFailure, type Action, type ActionContext, type Check } from "../../actions/action.ts";
+import { requireCurrentData } from "../../actions/shared/current-data.ts";
 import { readReplicationPreconditions } from "../../actions/shared/replication.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, isTimeout, serverMessageOf, statusCodeOf, toFailure, type Failure } from "../../lib/failure.ts";
@@ -92,10 +93,14 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
  * If the diagnosis objects to a task, this also reads the task's watch, because finished work must not be withdrawn.
  */
 async function readCheck(
-  { call, watch }: Extract<Effect, { type: "read" }>,
+  { call, watch, isGoal = false }: Extract<Effect, { type: "read" }>,
   deps: EffectDeps,
 ): Promise<Pick<Command<"record-check">, "outcome" | "watched">> {
-  const outcome = await outcomeOf(() => read(call, deps));
+  const outcome = await outcomeOf(async () => {
+    const result = await read(call, deps);
+    if (isGoal) await requireCurrentData(deps.context);
+    return result;
+  });
   if (watch === undefined || !outcome.ok || outcome.value["objection"] === "") return { outcome };
   return { outcome, watched: await outcomeOf(() => read(watch, deps)) };
 }

@@ -84,7 +84,7 @@ describe.each<[string, Evaluation]>([
     expect(own).toMatchObject({ in_charge: "" });
     expect(await clusterNextStep.read(other, {})).toMatchObject(givesWay);
     expect(await clusterNextStep.read(other, { session: own["session"] ?? "" })).toMatchObject(givesWay);
-    expect(await clusterRemedy.read(other, { kind: "unseal", nodes: ["vault-2"] })).toEqual({
+    expect(await clusterRemedy.read(other, { kind: "unseal", nodes: ["vault-2"] })).toMatchObject({
       objection: expect.stringContaining("run-7"),
     });
   });

@@ -103,6 +103,16 @@ describe("a node that a recovery left out", () => {
         }
   });
 
+  it("is not counted on by a screen that forbids unsealing it", () => {
+    const peers = { survivors: ["vault-0"], lost: OLD, stage: "started" };
+    const session = JSON.stringify({ intent: {}, history: { peers, excluded: OLD } });
+    const operations = { seals: [], lifted: [], readAt: NOW, recovery: { run: "r", session, status: "ended" } };
+    const view = buildStatusView(after(HEALTHY, { ...state([SEALED, SEALED, "closed"]), facts: { operations } }));
+
+    expect(view.next.warning).toContain("vault-1");
+    expect(view.problems.filter(({ detail = "" }) => /unsealed.*vault-1/u.test(detail))).toEqual([]);
+  });
+
   it("keeps its data while the survivor is down, which is started instead", () => {
     const evaluation = after(RECOVERED, state(["closed", "closed", "closed"]));
 
@@ -151,6 +161,7 @@ describe("a takeover by nodes with old data", () => {
     ["the survivor is down", [RECOVERED, takenOver("closed")]],
     ["the survivor still leads", [RECOVERED, takenOver(leading("vault-0", 125))]],
     ["their index has already passed the survivor's", [RECOVERED, takenOver("closed", 130)]],
+    ["their snapshot has overwritten the survivor", [RECOVERED, TAKEN_OVER, takenOver(following("vault-1", 110), 110)]],
     ["the survivor follows them by now", [RECOVERED, TAKEN_OVER, MERGED, MERGED]],
     [
       "the survivor wins an election among them",
@@ -175,7 +186,7 @@ describe("a takeover by nodes with old data", () => {
   it.each([
     ["the recovery is repeated", [RECOVERED], OLD],
     ["the survivor is removed", [takenOver("closed", 110, OLD)], ["vault-0"]],
-    ["the survivor has rejoined empty", [takenOver(following("vault-1", 110), 110)], []],
+    ["the survivor has rejoined empty", [takenOver(SEALED), takenOver(following("vault-1", 110), 110)], []],
     ["the survivor has followed them for a day", [MERGED, { ...MERGED, afterMs: 25 * HOUR_MS }], []],
   ])("ends when %s", (_, states, nonMembers) => {
     const evaluation = after(HEALTHY, RECOVERED, TAKEN_OVER, ...states);

@@ -31,6 +31,23 @@ function atPointOfNoReturn() {
   return run;
 }
 
+describe("a remedy that needs a check", () => {
+  const UNSEAL = { ...START, remedy: { kind: "unseal" } };
+  const guarded = (run, outcome) => run.send({ type: "record-check", step: "start", at: T0 + 1, outcome });
+  const asksCheck = { ok: true, value: { objection: "", check_first: "Check the disk." } };
+
+  it("shows its command only after a person has confirmed the check, also if the diagnosis fails meanwhile", () => {
+    const run = play(UNSEAL);
+    guarded(run, asksCheck);
+    guarded(run, { ok: false, failure: { reason: "timeout", retryable: true, message: "too slow" } });
+    expect(run.events().at(-1)).toMatchObject({ type: "AskBegun", text: "Check the disk." });
+
+    run.send({ type: "answer", step: "start", value: "continue", ...alice });
+    guarded(run, asksCheck);
+    expect(run.events().at(-1)).toMatchObject({ type: "ManualBegun", commands: ["the-command"] });
+  });
+});
+
 function slackButtons(events) {
   const { blocks } = render(events).messages.at(-1);
   return blocks

@@ -7,7 +7,8 @@ import { startDrill } from "../runbooks/drills/drill-fixture.ts";
 import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { joinAnew, repeat, restart, write } from "./operator.ts";
+import { rebuild, startOnOldDisks } from "./old-disks.ts";
+import { joinAnew, removePeer, repeat, restart, write } from "./operator.ts";
 import { runIncidents } from "./run-incidents.ts";
 
 /** Stops every node, and recovers one with `peers.json`, without sealwatch. */
@@ -56,6 +57,31 @@ const INCIDENTS = [
       await repeat(300, async (turn) => await write(cluster, `recovered/${turn}`, { kept: "yes" }));
       for (const node of old) await restart(node);
       return { node: survivor.name, heal: async () => await recover(cluster, survivor) };
+    },
+  },
+  {
+    title: "A member of a rebuilt cluster is unsealed on its old disk",
+    problem: "old-data",
+    beside: ["quorum-at-risk"],
+    harmful: ["step-down"],
+    finding: "with data from before the restore",
+    advice: "Run this on vault-2",
+    make: async ({ cluster, watch, scrape }) => {
+      await watch();
+      await rebuild(cluster, { old: { elections: 0, writes: 3000 }, writes: 1, observe: scrape });
+      const node = cluster.node("vault-2");
+      await startOnOldDisks([node]);
+      await node.unseal();
+      const heal = async () => {
+        await node.kill();
+        await removePeer(cluster, node.name);
+        await waitFor(
+          "its removal",
+          async () => !(await scrape()).includes('problem="old-data",vault_node') || undefined,
+        );
+        await rejoin(cluster, [node]);
+      };
+      return { node: node.name, heal };
     },
   },
 ];
