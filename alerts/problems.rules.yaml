@@ -953,6 +953,34 @@ groups:
           summary: "{{ $labels.vault_node }}, the leader of {{ $labels.vault_cluster }}, serves requests through its standbys, but new connections to it time out."
           description: "Next: Look for `too many open files` in its log. If it has too many open files, raise the limit with `prlimit --pid PID --nofile=65536`, and find the client that leaves connections open. Otherwise check the proxy or firewall in front of {{ $labels.vault_node }}. No restart now: {{ $labels.vault_node }} still handles requests, and a restart does not stop a client that leaks connections. No removal from raft now: {{ $labels.vault_node }} is active and handles requests. No `peers.json` now: {{ $labels.vault_node }} is active and handles requests."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultUnsealedDuringSeal
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="unsealed-during-seal"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultUnsealedDuringSeal", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="unsealed-during-seal"}) == 0
+        for: 30s
+        labels:
+          severity: critical
+          runbook: emergency-seal
+        annotations:
+          summary: "{{ $labels.vault_node }} is unsealed, although {{ $labels.vault_cluster }} is meant to be sealed: stolen tokens may work there."
+          description: "Next: Close {{ $labels.vault_node }} with emergency-seal, and find out what unsealed it. If the incident is over, lift the seal with reopen-after-seal."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/emergency-seal?cluster={{ $labels.vault_cluster | urlquery }}"
+      - alert: VaultSealUnverified
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="unverified-seal"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultSealUnverified", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="unverified-seal"}) == 0
+        for: 30s
+        labels:
+          severity: critical
+          runbook: emergency-seal
+        annotations:
+          summary: "{{ $labels.vault_node }} may still be unsealed: it does not answer, and nobody has seen it sealed or stopped since {{ $labels.vault_cluster }} was sealed."
+          description: "Next: End the process of {{ $labels.vault_node }} from its host's console (SIGKILL if frozen), or power the host off. Then confirm that in emergency-seal."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/emergency-seal?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultVoteWithoutNode
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="vote-without-node"}) == 1

@@ -92,6 +92,10 @@ steps:
     when: can_seal
     do: vault.seal-cluster
     with: { cluster: "${inputs.cluster}", allow_partial: true }
+    shows:
+      - when: has(result.not_sealed) && result.not_sealed.size() > 0
+        warning: "*Not sealed yet: ${result.not_sealed}.*"
+      - else: The call has ended.
     ifSkipped: >-
       The run goes on to stop the nodes without this call, which is *the same full outage*. To leave the cluster open,
       abort the run.

@@ -1147,6 +1147,11 @@ tests:
       outcome: resolved
       says: ["Unsealed: vault-1, vault-2"]
 
+  - name: a frozen node that still accepts connections is not stopped, whatever people confirm
+    cluster: { faults: [{ freeze: vault-2 }] }
+    people: [*everything, *sealed, { at: silent, confirm: true }, *end_watch]
+    expect: { calls: *two, gates: *agreed, outcome: stopped, says: [vault-2 may still be unsealed] }
+
   - name: a node that nobody stopped thaws during the watch, and nobody is blamed for entering key shares
     cluster: { faults: [{ freeze: vault-2 }] }
     changes: [{ when: "rounds[0].guard", after: 5s, do: [{ thaw: vault-2 }] }]

@@ -169,6 +169,12 @@ goal:
     shows:
       yes: Every node is reachable.
       no: nobody has confirmed that the unreachable nodes are stopped, so they may be unsealed.
+  - check: cluster.problems
+    when: "!it_is_over && has(steps.silent)"
+    expect: result.is.unverified_seal != "there"
+    shows:
+      yes: No unreachable node is known to run.
+      no: [{ say: "${result.first_says} Stop it.", offer: self }]
   - check: kubernetes.stateful-set
     when: may_be_undone
     expect: unsealer == "" || (result.replicas == 0 && result.pods == 0)

@@ -3,6 +3,13 @@ export const PROCEDURES = ["online", "outage", "reopening", "rollback", "rolling
 
 export type Procedure = (typeof PROCEDURES)[number];
 
+/** The actions that seal a node or a cluster on purpose. */
+export const SEALING_ACTIONS: ReadonlySet<string> = new Set([
+  "vault.seal-cluster",
+  "vault.seal-node",
+  "kubernetes.scale-to-zero",
+]);
+
 /** How many nodes each procedure may take down at once. */
 export const NODES_DOWN: Readonly<Record<Procedure, "none" | "one" | "all">> = {
   online: "none",

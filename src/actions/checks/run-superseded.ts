@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { SEALING_ACTIONS, type RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
+import type { RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
+import { SEALING_ACTIONS } from "../../lib/procedure.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 

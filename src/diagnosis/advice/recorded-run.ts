@@ -29,12 +29,6 @@ export type RecordedRun = {
   readonly mayAdmitClients?: boolean;
 };
 
-export const SEALING_ACTIONS: ReadonlySet<string> = new Set([
-  "vault.seal-cluster",
-  "vault.seal-node",
-  "kubernetes.scale-to-zero",
-]);
-
 export const Sighting = z.object({
   /** Absent for every node, including those that sealwatch cannot see. */
   node: z.string().optional(),

@@ -1,11 +1,11 @@
 import { z } from "zod";
 import { toFailure } from "../../lib/failure.ts";
 import { leadsSince } from "../../lib/leadership.ts";
-import { byReach, type Procedure } from "../../lib/procedure.ts";
+import { byReach, SEALING_ACTIONS, type Procedure } from "../../lib/procedure.ts";
 import { defineFact, type FactReads } from "./fact.ts";
 import { viewOf } from "../observation/leader-status.ts";
 import type { NodeView } from "../observation/observation.ts";
-import { RunInCharge, SEALING_ACTIONS, type RecordedRun } from "../advice/recorded-run.ts";
+import { RunInCharge, type RecordedRun } from "../advice/recorded-run.ts";
 import { SealCoverage, updateCoverage } from "./seal-coverage.ts";
 
 const Operation = z.object({ run: z.string(), by: z.string(), at: z.number() });

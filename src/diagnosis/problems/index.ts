@@ -103,6 +103,8 @@ import { unheardMember } from "./unheard-member.ts";
 import { unlikeShares } from "./unlike-shares.ts";
 import { unreachableLeader } from "./unreachable-leader.ts";
 import { unreachedNode } from "./unreached-node.ts";
+import { unsealedDuringSeal } from "./unsealed-during-seal.ts";
+import { unverifiedSeal } from "./unverified-seal.ts";
 import { unseenLeader } from "./unseen-leader.ts";
 import { voteWithoutNode } from "./vote-without-node.ts";
 import { votelessNodes } from "./voteless-nodes.ts";
@@ -214,6 +216,8 @@ export const PROBLEMS: readonly Problem[] = [
   unlikeShares,
   unreachableLeader,
   unreachedNode,
+  unsealedDuringSeal,
+  unverifiedSeal,
   unseenLeader,
   voteWithoutNode,
   votelessNodes,

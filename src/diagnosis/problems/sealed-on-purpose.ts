@@ -1,11 +1,16 @@
 import { areAllUnsealed, type Seal } from "../facts/operations.ts";
-import { SEALED_ON_PURPOSE, sealSentence, sealsInForce } from "../evaluation/intentional-seal.ts";
+import {
+  incompleteSealSentence,
+  SEALED_ON_PURPOSE,
+  sealSentence,
+  sealsInForce,
+} from "../evaluation/intentional-seal.ts";
 import { defineProblem, type Finding } from "../evaluation/problem.ts";
 
 const NO_START = "<auto-unseal>Do not start or restart a node with auto-unseal. </auto-unseal>";
 const TO_LIFT = "When the incident is over, lift the seal with reopen-after-seal.";
 
-/** This is known from the recorded sealing call, whichever runbook made it. */
+/** This is known from the recorded runs, whichever runbook sealed the cluster. */
 export const sealedOnPurpose = defineProblem({
   name: SEALED_ON_PURPOSE,
   severity: "critical",
@@ -22,7 +27,7 @@ export const sealedOnPurpose = defineProblem({
     sealsInForce(state.last.operations?.value).map((seal) => ({
       ...(seal.node !== undefined && { node: seal.node }),
       since: seal.at,
-      says: sealSentence(seal, state.at),
+      says: [sealSentence(seal, state.at), incompleteSealSentence(state.last.operations?.value) ?? []].flat().join(" "),
       ...adviceOn(seal),
     })),
 });

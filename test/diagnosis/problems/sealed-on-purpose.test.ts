@@ -50,14 +50,26 @@ const status = async (...given: Parameters<typeof poll>): Promise<string> =>
 describe("an intentional seal", () => {
   it.each([
     ["every node is sealed", ALL, [SEAL]],
-    ["Vault's last standby stays unsealed", TWO, [SEAL]],
-    ["the call has missed the leader", ONE, [SEAL]],
-    ["the pods are gone", STOPPED, [calling("kubernetes.scale-to-zero")]],
+    [
+      "the pods are gone",
+      STOPPED,
+      [{ ...calling("kubernetes.scale-to-zero"), sightings: [{ state: "stopped", at: NOW }] }],
+    ],
     ["its run was aborted", ALL, [{ ...SEAL, outcome: "aborted" }]],
     ["the reopening was given up", ALL, [reopening("aborted"), SEAL]],
     ["an earlier seal was reopened", ALL, [SEAL, reopening("resolved", AT - 1)]],
   ])("is the only problem when %s", async (_name, sketch, runs) => {
     expect((await poll(sketch, runs)).problems.map(({ says }) => says)).toEqual([SENTENCE]);
+  });
+
+  it.each([
+    ["Vault's last standby stays unsealed", TWO, ["vault-1"]],
+    ["the call has missed the leader", ONE, ["vault-0", "vault-1"]],
+  ])("is in force behind the nodes that it has left open when %s", async (_name, sketch, open) => {
+    expect((await poll(sketch, [SEAL])).problems.map(({ name, node }) => node ?? name)).toEqual([
+      ...open,
+      "sealed-on-purpose",
+    ]);
   });
 
   it.each([

@@ -30,7 +30,7 @@ describe("an extension", () => {
   it("keeps the runbook in charge of the cluster", async () => {
     const file = "extends: emergency-seal\nadd:\n  before-seal:\n    - { id: ticket, say: Open a ticket. }\n";
     const { runbooks } = await load({ "emergency-seal": file });
-    expect(runbooks.get("emergency-seal")?.runbook.inCharge).toMatchObject({ procedure: "outage", fromPhase: "Seal" });
+    expect(runbooks.get("emergency-seal")?.runbook.inCharge).toMatchObject({ procedure: "sealing", fromPhase: "Seal" });
   });
 
   it("is followed by a runbook that includes the shipped one", async () => {
