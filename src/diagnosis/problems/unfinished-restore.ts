@@ -14,7 +14,10 @@ export const unfinishedRestore = defineProblem({
       orders: "restart",
       text: "If the snapshot was restored into {node}, restart {node}<shamir> and unseal it with the snapshot's key shares</shamir>.",
     },
-    "If it was not restored, stop {node}, and start the runbook rebuild-from-snapshot or rollback-upgrade again.",
+    {
+      orders: "stop",
+      text: "If it was not restored, stop {node}, and start the runbook rebuild-from-snapshot or rollback-upgrade again.",
+    },
   ],
   forbids: { unseal: "it would join the temporary cluster, or start on data that the restore replaces" },
   forbidsAt: "others",
