@@ -824,6 +824,21 @@ groups:
           summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} gets no new data, although the leader writes."
           description: "Next: Check the disk and the log of {{ $labels.vault_node }}, and whether it and the leader reach each other's cluster port (8201). If its log shows that it is copying a large snapshot from the leader, let it finish."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}{{ with $labels.vault_node }}&node={{ . | urlquery }}{{ end }}"
+      - alert: VaultStandbyFails
+        expr: |
+          max by (vault_cluster, vault_node) (sealwatch_problem{problem="standby-fails"}) == 1
+          or
+          max by (vault_cluster, vault_node) (ALERTS{alertname="VaultStandbyFails", alertstate="firing"})
+            and on (vault_cluster) max by (vault_cluster) (sealwatch_problem_judged{problem="standby-fails"}) == 0
+            and on (vault_cluster, vault_node) max_over_time(sealwatch_problem{problem="standby-fails"}[1h])
+        for: 1m
+        labels:
+          severity: critical
+          runbook: diagnose
+        annotations:
+          summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} is unsealed, but fails a request that the leader serves."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='standby-fails'}` $labels.vault_cluster $labels.vault_node | query }}Take {{ $labels.vault_node }} out of the load balancer. Look for the cause in its log. Check its audit devices and its disk. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Take {{ $labels.vault_node }} out of the load balancer. Look for the cause in its log. Check its audit devices and its disk. If they work, restart {{ $labels.vault_node }} with its data and unseal it.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultStorageDown
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_problem{problem="storage-down"}) == 1

@@ -19,6 +19,7 @@ export const EXPLAINED_BY_RESTARTS: ReadonlySet<string> = new Set([
   "sealed-node",
   "silent-node",
   "stalled-standby",
+  "standby-fails",
   "stopped-node",
   "unheard-member",
   "unlike-shares",

@@ -89,6 +89,7 @@ import { slowStorage } from "./slow-storage.ts";
 import { staleBackup } from "./stale-backup.ts";
 import { staleNode } from "./stale-node.ts";
 import { stalledStandby } from "./stalled-standby.ts";
+import { standbyFails } from "./standby-fails.ts";
 import { stoppedNode } from "./stopped-node.ts";
 import { storageDown } from "./storage-down.ts";
 import { tokenExpires } from "./token-expires.ts";
@@ -201,6 +202,7 @@ export const PROBLEMS: readonly Problem[] = [
   staleBackup,
   staleNode,
   stalledStandby,
+  standbyFails,
   stoppedNode,
   storageDown,
   tokenExpires,

@@ -18,7 +18,7 @@ import { startRelay } from "../../support/relay.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { restart } from "../outages/operator.ts";
-import { missRotation } from "../outages/standby-faults.ts";
+import { fillAuditLogs, missRotation } from "../outages/standby-faults.ts";
 import { createAccount } from "../runbooks/drills/from-init.ts";
 import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { runLine } from "./quick-start-shell.ts";
@@ -152,7 +152,7 @@ describeOnBoth(["vault", "openbao", "haproxy", "openssl"], "a cluster behind a l
 });
 
 describeWith(["openbao", "openssl"], "an OpenBao standby whose status endpoints show nothing", () => {
-  it("is not healthy after it has missed a key rotation", async () => {
+  it("is not healthy after it has missed a key rotation, or while it cannot audit", async () => {
     await using cluster = await openBaoForTest({ nodes: 3, extraConfig: "raw_storage_endpoint = true" });
     await using sealwatch = await init(cluster, (await cluster.activeNode()).address);
     await sealwatch.setUp();
@@ -176,6 +176,11 @@ describeWith(["openbao", "openssl"], "an OpenBao standby whose status endpoints 
     await expectOnly("missing-key");
     await restart(standby);
     await waitUntilSettled(cluster);
+    await untilHealthy(sealwatch);
+
+    const repair = await fillAuditLogs(standby);
+    await expectOnly("standby-fails");
+    await repair();
     await untilHealthy(sealwatch);
   });
 });

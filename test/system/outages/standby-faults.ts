@@ -1,10 +1,12 @@
 /* Faults after which an OpenBao standby fails requests, while its status endpoints show nothing. */
+import { rm, symlink } from "node:fs/promises";
+import { join } from "node:path";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { readPeers } from "../runbooks/drills/raft-of.ts";
 import { termAt } from "../runbooks/drills/inspect.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { restart, write } from "./operator.ts";
+import { reload, restart, write } from "./operator.ts";
 
 /**
  * Rotates the keyring while the standby is frozen. The leader withdraws the new key's offer after two minutes; this
@@ -39,4 +41,15 @@ async function waitUntilCaughtUp(cluster: OpenBaoCluster, standby: OpenBaoNode):
     ((await cluster.call(node, "GET", "sys/leader")).body as { raft_applied_index: number }).raft_applied_index;
   const index = await indexOf(await cluster.activeNode());
   await waitFor(`${standby.name} caught up`, async () => (await indexOf(standby)) >= index || undefined);
+}
+
+/** Returns the repair. */
+export async function fillAuditLogs(node: OpenBaoNode): Promise<() => Promise<void>> {
+  const files = ["a", "b"].map((device) => join(node.directory, `audit-file-${device}.log`));
+  for (const file of files) await rm(file).then(async () => await symlink("/dev/full", file));
+  reload(node);
+  return async () => {
+    for (const file of files) await rm(file);
+    reload(node);
+  };
 }

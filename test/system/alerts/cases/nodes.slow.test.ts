@@ -10,6 +10,7 @@ import { startApplication } from "../../outages/application.ts";
 import { blockTakeovers } from "../../outages/audit-pipes.ts";
 import { leaveStandbysWithoutKey, nodesWithoutKey } from "../../outages/cut-rotation.ts";
 import { editConfig, joinAnew, reload, restart, write } from "../../outages/operator.ts";
+import { fillAuditLogs } from "../../outages/standby-faults.ts";
 import { waitForSeries } from "../../outages/surfaces.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { Heal, AlertTestCase, AlertTestEnvironment } from "./test-case.ts";
@@ -101,6 +102,13 @@ const ON_VAULT: readonly AlertTestCase[] = [
 
 const ON_OPENBAO: readonly AlertTestCase[] = [
   WITHOUT_KEY,
+  {
+    alert: "VaultStandbyFails",
+    how: "Both audit logs of a standby lead to `/dev/full`",
+    inputs: {},
+    patienceMs: 480_000,
+    provoke: async ({ cluster }) => await fillAuditLogs((await standbysOf(cluster))[0]),
+  },
   {
     alert: "VaultStandbyStalled",
     how: "Raft's network to one standby is cut, while an application writes",
