@@ -66,6 +66,7 @@ steps:
         1. Run this on every old disk that you can reach, now or when it turns up. OLD_RAFT_PATH is the raft directory
         there. The command deletes nothing, and a node then starts empty on that disk.
       - 2. Make sure that nothing can revert a node to an old VM snapshot, or reattach an old volume.
+      - warning: Do not run it on the restored data of `${inputs.node}`.
     textFirst: true
     commands:
       - (cd OLD_RAFT_PATH && ls vault.db raft && flock -n vault.db mv vault.db raft "$(mktemp -d old-XXXXXX)")

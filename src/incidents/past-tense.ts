@@ -16,7 +16,7 @@ const PAST: ReadonlyMap<string, string> = new Map(
     keep kept, keeps kept, lacks lacked, looks looked, reaches reached, refuses refused, rejects rejected, reach reached,
     run ran, runs ran, seems seemed, sends sent, serves served, shows showed, succeeds succeeded, take took, takes took,
     terminates terminated, time timed, times timed, wait waited, waits waited, writes wrote, claims claimed,
-    signs signed`,
+    needs needed, signs signed`,
   ),
 );
 

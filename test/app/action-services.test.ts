@@ -27,7 +27,7 @@ describe("the services of a configuration", () => {
       createMemoryStore().runs,
     );
     const there = Object.entries(services).filter(([, service]) => service !== undefined);
-    expect(there.map(([name]) => name).sort()).toEqual(["connectPort", "runs"]);
+    expect(there.map(([name]) => name).sort()).toEqual(["connectPort", "openRuns", "runs"]);
     await close();
   });
 

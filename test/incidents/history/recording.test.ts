@@ -12,8 +12,8 @@ const logsOf = (lines, now) => ({
 });
 const leader = { leaderAddress: "https://vault-1:8200", leaderClusterAddress: "https://vault-1:8201" };
 const MOVED = {
-  "vault-0": { state: "standby", leader },
-  "vault-1": { state: "active", version: "2.3.0", leader },
+  "vault-0": { state: "standby", version: "2.3.0", leader },
+  "vault-1": { state: "active", leader },
   "vault-2": { leader },
 };
 

@@ -3,7 +3,8 @@ import type { ManualRemedy } from "../../../../src/lib/manual-remedy.ts";
 /** What a command does, inferred from its text alone: as written in a runbook, or as shown to people. */
 const COMMANDS: readonly (readonly [ManualRemedy, RegExp])[] = [
   ["peers.json", /peers\.json|peersCommand/u],
-  ["wipe", /rejoinCommand|delete pvc|\b(?:mv|rm)\b[^|;&"]*(?:RAFT_PATH|vault\.db|\/raft)/u],
+  // OLD_RAFT_PATH is on a disk that no node of the cluster uses.
+  ["wipe", /rejoinCommand|delete pvc|(?<!cd OLD_RAFT_PATH [^)]*)\b(?:mv|rm)\b[^|;&"]*(?:RAFT_PATH|vault\.db|\/raft)/u],
   // The injector's Deployment has no node.
   [
     "restart",
