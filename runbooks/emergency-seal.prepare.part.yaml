@@ -15,7 +15,7 @@ steps:
     with: { node: "${(steps.answering.open_nodes + steps.answering.shut_nodes)[0]}" }
   - id: reason
     title: Why seal?
-    when: must_close && inputs.reason == "" && (leader.known || nodes.majority || k8s.acts)
+    when: must_close && inputs.reason == "" && needs_approvers
     ask: Tell the approvers in a few words.
     answer: { type: string }
   - { point: before-seal, when: must_close }
@@ -46,5 +46,6 @@ steps:
     check: kubernetes.stateful-set
     onFailure: continue
 names:
+  needs_approvers: leader.known || nodes.majority || k8s.acts
   may_delete_claims: has(set) && !set.keeps_volumes
   scaling_is_unsafe: may_delete_claims || (has(set) && k8s.acts && still_heals)

@@ -115,7 +115,7 @@ it("a seal is not done while a member that was never found may be unsealed", asy
   expect(await fixture.find()).toEqual(["entry", "vault-0"]);
   for (const name of ["vault-1", "vault-0"]) fixture.simulated.seal(name);
 
-  expect(await probeAllSeals(fixture.context)).toMatchObject({ verdict: "unknown" });
+  expect(await probeAllSeals(fixture.context, { allowsPartial: false })).toMatchObject({ verdict: "unknown" });
 });
 
 it.each([

@@ -70,7 +70,8 @@ function ruleOf(problem: Problem, takesNode: (runbook: string) => boolean): stri
 }
 
 /** `labels` is the template's variable for the labels of the problem's series. */
-function adviceOf({ name, helps, orders, forbids = {} }: Problem, labels = "$labels"): string {
+function adviceOf({ name, helps, orders: all, forbids = {} }: Problem, labels = "$labels"): string {
+  const orders = all.filter(({ isNeverWithheld }) => isNeverWithheld !== true);
   const not = Object.entries(forbids).map(
     ([remedy, why]) => `No ${REMEDY_LABELS[remedy as ForbiddableRemedy]} now: ${why}.`,
   );

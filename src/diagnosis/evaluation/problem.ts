@@ -39,6 +39,8 @@ export type RemedyAdvice = {
    * unsealed. `chosen-nodes` are picked by a person.
    */
   readonly at?: "every-node" | "closed-nodes" | "chosen-nodes";
+  /** The remedy locks an attacker out, which matters more than the quorum or any prohibition. */
+  readonly isNeverWithheld?: true;
   /** Whole sentences. The rest of the advice must still make sense when they are withheld. */
   readonly text: string;
 };

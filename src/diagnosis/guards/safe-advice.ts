@@ -81,6 +81,7 @@ function swap(text: string, order: string, { instead = "", why }: Decision): str
 const MID_RECOVERY = "Do not start or unseal a node unless the `peers.json` recovery asks for it.";
 
 function checkAdvice(evaluation: Evaluation, order: ProblemRemedy): Decision {
+  if (order.isNeverWithheld === true) return { allowed: [] };
   if (keepsData(order.orders) && isMidRecovery(evaluation))
     return { allowed: [], why: MID_RECOVERY, instead: MID_RECOVERY };
   const targets = targetsOf(evaluation, order);

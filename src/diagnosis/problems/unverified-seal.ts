@@ -14,7 +14,7 @@ export const unverifiedSeal = defineProblem({
   severity: "critical",
   traits: { doctorRule: "sealed", failsDoctor: true },
   says: "{node} may still be unsealed: it does not answer, and nobody has seen it sealed or stopped since {cluster} was sealed.",
-  helps: `${STOP} Then confirm that in emergency-seal.`,
+  helps: [{ orders: "stop", isNeverWithheld: true, text: STOP }, "Then confirm that in emergency-seal."],
   runbook: "emergency-seal",
   alert: "VaultSealUnverified",
   settlesMs: 30_000,

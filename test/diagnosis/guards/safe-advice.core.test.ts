@@ -12,7 +12,7 @@ import { certificate, evaluateSketch, member, NOW, buildClusterState } from "../
 const ORDERS = {
   wipe: /\b(?:wipe|empty (?:its|their|the)|data aside)\b/iu,
   restart: /(?:^|[.?:;,] |\b(?:then|and|or) )(?:restart|reboot)\b|\bfinish the upgrade/iu,
-  stop: /SIGKILL|\bkill\b|\bend (?:its|the) process|\bshut\b|\bstop (?:it|them|that one|the (?:others|node|server)|\{node\}|vault-)/iu,
+  stop: /SIGKILL|\bkill\b|\bend (?:its|the) process|\bshut\b|\bstop (?:it|them|that one|every node|the (?:others|node|server)|\{node\}|vault-)/iu,
   join: /\blet a node join\b/iu,
   start:
     /\bbring (?:it back|them back|back the node)|reattach|(?:^|[.?:;,] |\b(?:then|and|or) )start (?!the runbook)/iu,

@@ -118,6 +118,15 @@ describe("a node that does not answer during an emergency seal", () => {
     expect(namesOf(await poll([first, [run]], [withLast(contact), [run]]))).toEqual(["sealed-on-purpose"]);
   });
 
+  it("is to be stopped although the KMS key is disabled, which forbids every other stop", async () => {
+    const { operations: value } = await poll([withLast("silent"), [sealing()]]);
+    const key = { name: "k", condition: "disabled", says: "It is disabled.", command: undefined } as const;
+    const facts = { operations: value, kmsKeys: { keys: [key], unread: undefined } };
+    const [first] = evaluateSketch({ ...withLast("silent"), facts }).problems;
+
+    expect(first).toMatchObject({ name: "unverified-seal", helps: expect.stringContaining("SIGKILL") });
+  });
+
   it("may be unsealed again once it was seen unsealed", async () => {
     const polls = [ALL, OPEN, withLast("unreached")].map((sketch) => [sketch, [confirmed]] as const);
     expect(namesOf(await poll(...polls))).toContain("unverified-seal vault-2");
