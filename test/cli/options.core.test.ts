@@ -349,7 +349,7 @@ const cases: Readonly<Record<string, Case>> = {
     with: "runbook test books --only=urgent --json",
     shows: isJson,
   },
-  "policy --service-account": { with: LOGIN, shows: /bound_service_account_namespaces=watch/u },
+  "policy --service-account": { with: LOGIN, shows: /\(binding_of \S+ sealwatch watch\)/u },
   "policy --audience": { without: LOGIN, with: `${LOGIN} --audience=vault`, shows: /audience=vault/u },
   "policy --cluster": { with: `${LOGIN} --cluster=prodd`, shows: /did you mean "prod"/u },
   "snapshot inspect --from": { with: "snapshot inspect --from=nowhere", shows: /nowhere: there is no such dest/u },

@@ -222,6 +222,7 @@ describe("sealwatch init", () => {
     const fake = `#!/bin/sh
 case "$*" in
   status*) echo '"${fixture.cluster.clusterId}"' ;;
+  read*) echo "No value found at $4" >&2; exit 2 ;;
   *auth/sealwatch/role/*) [ -e "$0.loaded" ] || { touch "$0.loaded"; exit 2; }; rm "$0.loaded"; echo made ;;
   *) cat >/dev/null ;;
 esac

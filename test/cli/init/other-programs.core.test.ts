@@ -138,7 +138,7 @@ describeWith(["helm", "openssl"], "what init writes for Helm", () => {
     expect(named.map((key) => `secrets/${key}`).sort()).toEqual(
       Object.keys(files).filter((path) => path.startsWith("secrets/")),
     );
-    expect(files["vault-setup.sh"]).toContain("bound_service_account_namespaces=watch");
+    expect(files["vault-setup.sh"]).toMatch(/\(binding_of \S+ \S+ watch\)/u);
   });
 
   it("prints flags with which the chart needs no Prometheus operator, and a forward to its Service", async () => {

@@ -117,7 +117,7 @@ describe("init --watch-only", () => {
       const writing = script.match(/^path .*"(?:create|update|patch|delete)".*/gmu) ?? [];
       expect(writing).toEqual(UPDATES.map((path) => `path "${path}" { capabilities = ["update"] }`));
       expect(script).toContain("token_no_default_policy=true");
-      expect(script).not.toMatch(/sealwatch-operator|raft\/snapshot/u);
+      expect(script).not.toMatch(/(?:policy write |token_policies=\S*)sealwatch-operator|raft\/snapshot/u);
     }
     expect(codeIn(sectionOf(files["REVIEW.md"], "What sealwatch can read"))).toEqual(expect.arrayContaining(UPDATES));
     expect(codeIn(sectionOf(files["REVIEW.md"], "What sealwatch can change"))).toEqual([]);
