@@ -144,7 +144,7 @@ function nodeNames({ nodes, topology: { members, nonMembers, entry } }: Evaluati
 function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | undefined): RecoveryNode {
   const member = evaluation.topology.members.find((each) => each.name === name);
   const view = viewOf(evaluation.nodes, name);
-  const state = member?.state === "waiting" ? "waiting" : stateOf(evaluation, name, member);
+  const state = stateOf(evaluation, name, member);
   const role = roleOf(evaluation, name, member);
   const problem = problemOf(evaluation, name);
   const hasOldData = staleMembers(evaluation.raftHistory).includes(name);
@@ -209,6 +209,7 @@ function isHealthy(evaluation: Evaluation, name: string, member: TopologyMember 
 }
 
 function stateOf(evaluation: Evaluation, name: string, member?: TopologyMember): RecoveryNodeState {
+  if (member?.state === "waiting") return "waiting";
   const view = viewOf(evaluation.nodes, name);
   if (view === undefined) {
     if (member?.health === "healthy" || isHeard(evaluation, name)) return "unsealed";
