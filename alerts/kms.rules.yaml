@@ -29,8 +29,12 @@ groups:
           description: >-
             The active node of {{ $labels.vault_cluster }} cannot use its KMS or HSM. Unsealed nodes keep running; one that restarts now stays sealed or does not start.
             Unsealed: {{ with printf "sealwatch_cluster_unsealed_nodes{vault_cluster=%q}" $labels.vault_cluster | query }}{{ . | first | value }}{{ else }}unknown{{ end }} of {{ with printf "sealwatch_cluster_expected_nodes{vault_cluster=%q}" $labels.vault_cluster | query }}{{ . | first | value }}{{ else }}unknown{{ end }}.
+            {{- with printf "sealwatch_operation_start_timestamp_seconds{vault_cluster=%q,operation='seal',vault_node=''}" $labels.vault_cluster | query }}
+            Next: do not restore the key or the access to it, because {{ $labels.vault_cluster }} was sealed on purpose
+            ({{ . | first | label "run" }}). When the incident is over, lift the seal with reopen-after-seal.
+            {{- else }}
             Next: {{/* helps */}}{{ with printf "sealwatch_problem{vault_cluster=%q,problem=~'key-service-away'}" $labels.vault_cluster | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "key-service-away" }}{{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='key-service-away'}` $found.Labels.vault_cluster $found.Labels.vault_node | query }}Test the key from a node, and restore the access that fails: {{ $labels.vault_cluster }} usually notices within a minute, but can take ten. If the KMS is healthy, the seal's token or permission has expired: try a new one, and write it into every node's configuration file. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Test the key from a node, and restore the access that fails: {{ $labels.vault_cluster }} usually notices within a minute, but can take ten. If the KMS is healthy, the seal's token or permission has expired: try a new one, and write it into every node's configuration file. Only then restart one standby after the other, the leader last.{{ end }} No restart now: a node that restarts now stays sealed, or does not start at all.{{ end }}{{ else -}}
-            do not restart, drain or upgrade any node. Open the runbook, and wake the owner of the key.{{ end }}
+            do not restart, drain or upgrade any node. Open the runbook, and wake the owner of the key.{{ end }}{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/kms-unavailable?cluster={{ $labels.vault_cluster | urlquery }}"
 
       - alert: VaultSealBackendFailing
@@ -50,8 +54,12 @@ groups:
             {{ with printf "sum(max by (backend) (sealwatch_kms_backend_healthy{vault_cluster=%q}))"
             $labels.vault_cluster | query }}Seals that work: {{ . | first | value }}. {{ end -}}
             What is seal-wrapped meanwhile can only be read with those.
+            {{- with printf "sealwatch_operation_start_timestamp_seconds{vault_cluster=%q,operation='seal',vault_node=''}" $labels.vault_cluster | query }}
+            Next: do not restore the key or the access to it, because {{ $labels.vault_cluster }} was sealed on purpose
+            ({{ . | first | label "run" }}). When the incident is over, lift the seal with reopen-after-seal.
+            {{- else }}
             Next: read the cause in the active node's log ("seal wrapper health check failed") and repair that
-            KMS. Do not remove a seal until sys/seal-backend-status says fully_wrapped.
+            KMS. Do not remove a seal until sys/seal-backend-status says fully_wrapped.{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/kms-unavailable?cluster={{ $labels.vault_cluster | urlquery }}"
 
       - alert: VaultKmsKeyPendingDeletion
@@ -118,6 +126,10 @@ groups:
             sealwatch can no longer read its state ({{ . | first | label "reason" }}).{{ end }}
             {{- $provider := "" }}
             {{- with printf "sealwatch_kms_key_info%s" $key | query }}{{ $provider = . | first | label "provider" }}{{ end }}
+            {{- with printf "sealwatch_operation_start_timestamp_seconds{vault_cluster=%q,operation='seal',vault_node=''}" $labels.vault_cluster | query }}
+            Next: do not restore the key or the access to it, because {{ $labels.vault_cluster }} was sealed on purpose
+            ({{ . | first | label "run" }}). When the incident is over, lift the seal with reopen-after-seal.
+            {{- else }}
             Next: do not restart any node. Ask the key's owner whether this is meant to keep the cluster sealed. If not,
             {{- if printf "sealwatch_kms_key_failure_info{vault_cluster=%q,key=%q,reason='not-found'}" $labels.vault_cluster $labels.key | query }}
             have them bring back the very same key: a new one of its name decrypts nothing.
@@ -129,5 +141,5 @@ groups:
             dates of an unavailable one, which still unwraps but wraps nothing.
             {{- else if eq $provider "transit" }} lower the key's min_decryption_version, or undo OpenBao's soft delete.
             {{- else if eq $provider "pkcs11" }} the HSM's security officer must unlock the user PIN.
-            {{- else }} have them enable it.{{ end }}
+            {{- else }} have them enable it.{{ end }}{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/kms-unavailable?cluster={{ $labels.vault_cluster | urlquery }}"

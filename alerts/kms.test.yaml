@@ -477,3 +477,61 @@ tests:
       - { series: 'sealwatch_node_seal_recovery{vault_cluster="prod",vault_node="vault-0"}', values: "1x20" }
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS{alertname="VaultKmsUnavailable"}[20m])', eval_time: 20m }
+
+  - name: "fires: during a seal on purpose, and asks for the key only once the reopening has begun"
+    interval: 1m
+    external_labels: { sealwatch_url: "https://sealwatch.example.org" }
+    input_series:
+      - { series: 'sealwatch_kms_key_state{vault_cluster="prod",key="unseal",state="disabled"}', values: "1x9" }
+      - { series: 'sealwatch_kms_healthy{vault_cluster="prod"}', values: "0x9" }
+      - { series: 'sealwatch_kms_backend_healthy{vault_cluster="prod",backend="hsm"}', values: "0x9" }
+      - { series: 'sealwatch_kms_backend_healthy{vault_cluster="prod",backend="aws"}', values: "1x9" }
+      - series: 'sealwatch_operation_start_timestamp_seconds{vault_cluster="prod",operation="seal",run="run-1"}'
+        values: "1x6 stale"
+      - series: 'sealwatch_operation_start_timestamp_seconds{vault_cluster="prod",operation="reopen",run="run-2"}'
+        values: "_x7 420x2"
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: VaultKmsKeyDisabled
+        exp_alerts:
+          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
+            exp_annotations:
+              summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
+              description: >-
+                Unsealed nodes keep running. The key is disabled.
+                Next: do not restore the key or the access to it, because prod was sealed on purpose (run-1). When the
+                incident is over, lift the seal with reopen-after-seal.
+              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
+      - eval_time: 6m
+        alertname: VaultKmsUnavailable
+        exp_alerts:
+          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod }
+            exp_annotations:
+              summary: prod cannot use its auto-unseal KMS
+              description: >-
+                The active node of prod cannot use its KMS or HSM. Unsealed nodes keep running; one that restarts now
+                stays sealed or does not start. Unsealed: unknown of unknown.
+                Next: do not restore the key or the access to it, because prod was sealed on purpose (run-1). When the
+                incident is over, lift the seal with reopen-after-seal.
+              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
+      - eval_time: 6m
+        alertname: VaultSealBackendFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, runbook: kms-unavailable, vault_cluster: prod, backend: hsm }
+            exp_annotations:
+              summary: prod cannot use its seal hsm, and depends on the others to unseal.
+              description: >-
+                Seals that work: 1. What is seal-wrapped meanwhile can only be read with those.
+                Next: do not restore the key or the access to it, because prod was sealed on purpose (run-1). When the
+                incident is over, lift the seal with reopen-after-seal.
+              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
+      - eval_time: 9m
+        alertname: VaultKmsKeyDisabled
+        exp_alerts:
+          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
+            exp_annotations:
+              summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
+              description: >-
+                Unsealed nodes keep running. The key is disabled. Next: do not restart any node. Ask the key's owner
+                whether this is meant to keep the cluster sealed. If not, have them enable it.
+              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
