@@ -43,6 +43,10 @@ describe("the inhibitions", () => {
     expect(pairs.filter(({ source, target }) => urgency(source) < urgency(target))).toEqual([]);
   });
 
+  it.each(["VaultUnsealedDuringSeal", "VaultSealUnverified"])("never hide %s, a gap in an emergency seal", (alert) => {
+    expect([rules.has(alert), ...above(alert)]).toEqual([true]);
+  });
+
   it("never hide another team's alert of the same name", () => {
     expect(example.inhibit_rules.filter((rule) => !rule.target_matchers.includes('vault_cluster != ""'))).toEqual([]);
   });
