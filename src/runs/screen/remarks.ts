@@ -26,8 +26,9 @@ const TONES = {
 } as const;
 
 /** A wait or a watch may also end because something went wrong, so neither is good by itself. */
-export function toneOf(run: AnyRun, { id, kind, status }: StepRecord): Tone {
+export function toneOf(run: AnyRun, { id, kind, status, annotations }: StepRecord): Tone {
   if (status !== "done") return TONES[status];
+  if (kind === "do" && annotations?.warning === true) return "warning";
   const step = stepAtPath(run, id);
   return kind === "do" || (step !== undefined && "check" in step && step.expect !== undefined) ? "good" : "neutral";
 }
