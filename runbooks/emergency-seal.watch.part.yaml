@@ -1,12 +1,22 @@
 # Alerts the channel if a node comes back, and closes it again.
 steps:
+  - id: earlier_seal
+    title: Check for a seal in force
+    when: steps.closed.open && is_skipped
+    check: cluster.problems
+    onFailure: continue
   - id: not_closed
     title: The cluster is not sealed
     when: steps.closed.open
     finish: stopped
     say:
       - warning: "*${inputs.cluster} is not sealed. Unsealed: ${steps.closed.open_nodes}.*"
-      - when: "!has(steps.seal_all) && !scaled && !has(steps.stop_open)"
+      - when: has(steps.earlier_seal) && steps.earlier_seal.is.unsealed_during_seal == "there"
+        say: >-
+          This seal was skipped, but an earlier one is still in force. Keep clients out. Close those nodes, or lift the
+          seal with the runbook reopen-after-seal.
+        offer: reopen-after-seal
+      - elseWhen: is_skipped
         say: The seal was skipped. If the cluster is to stay open, switch back on what you switched off, above all any KMS key.
       - else: Stolen tokens may work there. Close those nodes, or lift the seal with the runbook reopen-after-seal.
       - needs: block
@@ -208,6 +218,7 @@ steps:
       offer: emergency-seal
   - { id: watch_again, title: The watch has ended, say: *three_times, offer: emergency-seal, warning: true }
 names:
+  is_skipped: "!has(steps.seal_all) && !scaled && !has(steps.stop_open)"
   at_zero_now: at_zero || (has(steps.size) && steps.size.replicas == 0)
   must_outlast: is_owned && !stops_operator && !has(steps.guard) && !watching_interrupted
   leads_again: has(steps.leads) && steps.leads.known

@@ -90,12 +90,24 @@ steps:
 onCancel:
   steps:
     - { id: left, title: Check every node, check: vault.open-nodes, fold: false }
+    - {
+        id: left_seal,
+        title: Check for a seal in force,
+        when: steps.left.open,
+        check: cluster.problems,
+        onFailure: continue,
+      }
     - id: unwatched
       title: What is left
       say:
-        - >-
-          If this run has closed a node, the seal stays in force until the runbook reopen-after-seal lifts it. If not,
-          switch back on what you switched off, above all any KMS key.
+        - when: has(steps.left_seal) && steps.left_seal.is.unsealed_during_seal == "there"
+          say: >-
+            A seal is still in force, but stolen tokens may work on ${steps.left.open_nodes}. Keep clients out. Close
+            those nodes, or lift the seal with the runbook reopen-after-seal.
+          offer: reopen-after-seal
+        - else: >-
+            If this run or an earlier one has closed a node, the seal stays in force until the runbook reopen-after-seal
+            lifts it. If not, switch back on what you switched off, above all any KMS key.
         - needs: block
           say: >-
             The quota sealwatch-emergency still slows down ${mounted.mount}, whose tokens stay valid. Once the way in is

@@ -798,4 +798,4 @@ tests:
   - name: a new seal ends the reopening
     changes: [{ when: "first[0].shares", after: 5s, do: [{ otherRun: sealing }] }]
     people: [*found, *no_storage, *cut_off]
-    expect: { outcome: stopped, says: [bob is sealing prod again] }
+    expect: { outcome: stopped, says: [bob is sealing prod again, start this runbook again] }

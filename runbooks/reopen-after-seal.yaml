@@ -30,7 +30,10 @@ steps:
       check: run.superseded
       with: { by: sealing }
       when: result.found
-      say: ${result.leader} is sealing ${inputs.cluster} again in ${result.run_id}. Follow that run, and keep clients out.
+      say: >-
+        ${result.leader} is sealing ${inputs.cluster} again in ${result.run_id}. Follow that run, and keep clients out.
+        If that seal is called off, start this runbook again to finish the reopening.
+      offer: self
     steps:
       - use: reopen-after-seal.prepare
       - use: reopen-after-seal.quorum

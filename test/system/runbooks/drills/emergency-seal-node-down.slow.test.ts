@@ -2,6 +2,7 @@ import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { skipConsequence } from "../../../../src/runs/screen/exits.ts";
+import { toneOf } from "../../../../src/runs/screen/remarks.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { begin, holds, reject } from "../../../support/slack-actions.ts";
 import { autoUnsealOf, startKms } from "./auto-unsealed.ts";
@@ -55,6 +56,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "an emergency seal with a node d
     });
 
     expect(ended.run).toMatchObject({ result: "resolved", text: expect.stringContaining(reopening) });
+    const calls = ended.run.steps.filter(({ id }) => id === "seal_all");
+    expect(calls.map((step) => toneOf(ended.run, step))).toEqual(["warning"]);
     await openNode(down);
     expect(await findings(fixture)).toContain(`unsealed-during-seal ${down.name}`);
 
@@ -163,6 +166,53 @@ describeOnBoth(["vault", "openbao", "openssl"], "an emergency seal with a node d
     expect(ended.run).toMatchObject({ result: "stopped" });
     expect(pathOf(ended).filter((step) => step.includes("alarm"))).toEqual([]);
     expect((await findings(fixture)).join()).not.toMatch(/seal/u);
+  });
+});
+
+describeOnBoth(["vault", "openbao", "openssl"], "a second seal that is called off", (product) => {
+  it.each([
+    ["aborted", abortedBy("alice", "rejected")],
+    ["skipped", skippedBy("alice", "rejected")],
+  ])("leads back to the reopening that it has ended, if it is %s", async (_how, callOff) => {
+    await using fixture = await startDrill({ product, nodes: 3 });
+    await runDrill(fixture, SEAL, { ...SEALING, silent: doneBy("alice"), "rounds.guard": skippedBy("alice", "over") });
+    const open: StepHandler = async (moment) => {
+      for (const node of fixture.cluster.nodes) if (textOf(moment).includes(`\`${node.name}\``)) await openNode(node);
+    };
+    const reopening: Script = {
+      storage: answeredBy("alice", "no"),
+      which_list: answeredBy("alice", "none"),
+      prefix: answeredBy("alice", "none"),
+      ...Object.fromEntries(
+        ["findings", "cut_off", "by_hand", "credentials", "let_in"].map((id) => [id, doneBy("alice")]),
+      ),
+    };
+    const sealAgain: StepHandler = async ({ loaded: { run } }) => {
+      const rejected: StepHandler = async ({ loaded }) => {
+        await waitForRun(fixture, run.id, "ends", (ended) => ended.run.status === "finished");
+        await reject(fixture, loaded, "bob", "false alarm");
+      };
+      const script = { ...SEALING, seal_all: inSequence(rejected, callOff), stop_open: callOff };
+      const { ended } = await runDrill(fixture, SEAL, script);
+      const said = JSON.stringify(fixture.slack.messages().filter((message) => holds(message, "still in force")));
+      expect([ended.run.status, said]).toEqual(["finished", expect.stringContaining("reopen-after-seal")]);
+      expect(said).not.toMatch(/switch back on/u);
+    };
+
+    const overruled = await runDrill(fixture, REOPEN, orElse({ ...reopening, by_hand: sealAgain }, open));
+
+    expect(overruled.ended.run).toMatchObject({ result: "stopped" });
+    expect(await findings(fixture)).toEqual([
+      expect.stringContaining("unsealed-during-seal"),
+      expect.stringContaining("unsealed-during-seal"),
+      "sealed-on-purpose",
+    ]);
+    const status = await fixture.terminal("status");
+    expect(status).toContain("reopen-after-seal");
+
+    const { ended } = await runDrill(fixture, REOPEN, orElse(reopening, open));
+    expect(ended.run).toMatchObject({ result: "resolved" });
+    expect(await findings(fixture)).toEqual([]);
   });
 });
 
