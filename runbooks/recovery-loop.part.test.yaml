@@ -568,3 +568,19 @@ tests:
       - { when: start_node, do: [{ start: vault-2 }] }
       - { when: "each[0].key_shares", do: [{ stop: vault-2 }] }
     expect: { outcome: resolved, reaches: [relapsed, gone, left_over], neverReaches: [remove] }
+
+  - name: a standby that an upgrade has left behind gets the leader's version
+    cluster:
+      &left_behind {
+        seal: awskms,
+        version: 2.6.2,
+        faults: [{ upgrade: { vault-0: 2.7.2, vault-1: 2.7.2 } }, { lead: vault-0 }],
+      }
+    people: [{ at: works, answer: "yes" }]
+    changes: [{ when: update, do: [{ upgrade: { vault-2: 2.7.2 } }] }]
+    expect: { outcome: resolved, reaches: [update], neverReaches: [left_over] }
+
+  - name: a standby whose update is skipped is named as left over
+    cluster: *left_behind
+    people: [{ at: works, answer: "yes" }, { at: update, skip: tomorrow }, { at: go_on, answer: "no" }]
+    expect: { reaches: [update, left_over], outcome: resolved }
