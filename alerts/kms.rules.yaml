@@ -58,8 +58,11 @@ groups:
             Next: do not restore the key or the access to it, because {{ $labels.vault_cluster }} was sealed on purpose
             ({{ . | first | label "run" }}). When the incident is over, lift the seal with reopen-after-seal.
             {{- else }}
+            {{- if printf "sealwatch_problem_advice_withheld{vault_cluster=%q,problem='seal-backend-fails'}" $labels.vault_cluster | query }}
+            Next: follow the run that `sealwatch status` names. Restore the key or the access to it only if that run asks for it.
+            {{- else }}
             Next: read the cause in the active node's log ("seal wrapper health check failed") and repair that
-            KMS. Do not remove a seal until sys/seal-backend-status says fully_wrapped.{{ end }}
+            KMS. Do not remove a seal until sys/seal-backend-status says fully_wrapped.{{ end }}{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/kms-unavailable?cluster={{ $labels.vault_cluster | urlquery }}"
 
       - alert: VaultKmsKeyPendingDeletion
@@ -130,6 +133,9 @@ groups:
             Next: do not restore the key or the access to it, because {{ $labels.vault_cluster }} was sealed on purpose
             ({{ . | first | label "run" }}). When the incident is over, lift the seal with reopen-after-seal.
             {{- else }}
+            {{- if printf "sealwatch_problem_advice_withheld{vault_cluster=%q,problem='kms-key-disabled'}" $labels.vault_cluster | query }}
+            Next: follow the run that `sealwatch status` names. Restore the key or the access to it only if that run asks for it.
+            {{- else }}
             Next: do not restart any node. Ask the key's owner whether this is meant to keep the cluster sealed. If not,
             {{- if printf "sealwatch_kms_key_failure_info{vault_cluster=%q,key=%q,reason='not-found'}" $labels.vault_cluster $labels.key | query }}
             have them bring back the very same key: a new one of its name decrypts nothing.
@@ -141,5 +147,5 @@ groups:
             dates of an unavailable one, which still unwraps but wraps nothing.
             {{- else if eq $provider "transit" }} lower the key's min_decryption_version, or undo OpenBao's soft delete.
             {{- else if eq $provider "pkcs11" }} the HSM's security officer must unlock the user PIN.
-            {{- else }} have them enable it.{{ end }}{{ end }}
+            {{- else }} have them enable it.{{ end }}{{ end }}{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/kms-unavailable?cluster={{ $labels.vault_cluster | urlquery }}"

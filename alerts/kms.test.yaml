@@ -535,3 +535,37 @@ tests:
                 Unsealed nodes keep running. The key is disabled. Next: do not restart any node. Ask the key's owner
                 whether this is meant to keep the cluster sealed. If not, have them enable it.
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
+
+  - name: "fires: while a seal waits for approval, and points to its run"
+    interval: 1m
+    external_labels: { sealwatch_url: "https://sealwatch.example.org" }
+    input_series:
+      - { series: 'sealwatch_kms_key_state{vault_cluster="prod",key="unseal",state="disabled"}', values: "1x6" }
+      - { series: 'sealwatch_kms_backend_healthy{vault_cluster="prod",backend="hsm"}', values: "0x6" }
+      - { series: 'sealwatch_kms_backend_healthy{vault_cluster="prod",backend="aws"}', values: "1x6" }
+      - { series: 'sealwatch_problem_advice_withheld{vault_cluster="prod",problem="kms-key-disabled"}', values: "1x6" }
+      - series: 'sealwatch_problem_advice_withheld{vault_cluster="prod",problem="seal-backend-fails"}'
+        values: "1x6"
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: VaultKmsKeyDisabled
+        exp_alerts:
+          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
+            exp_annotations:
+              summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
+              description: >-
+                Unsealed nodes keep running. The key is disabled.
+                Next: follow the run that `sealwatch status` names. Restore the key or the access to it only if that run
+                asks for it.
+              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
+      - eval_time: 6m
+        alertname: VaultSealBackendFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, runbook: kms-unavailable, vault_cluster: prod, backend: hsm }
+            exp_annotations:
+              summary: prod cannot use its seal hsm, and depends on the others to unseal.
+              description: >-
+                Seals that work: 1. What is seal-wrapped meanwhile can only be read with those.
+                Next: follow the run that `sealwatch status` names. Restore the key or the access to it only if that run
+                asks for it.
+              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
