@@ -5,6 +5,7 @@ import { FailureError, toFailure } from "../lib/failure.ts";
 import { suggestion } from "../lib/nearest.ts";
 import type { BackupListing, BackupObject, Flaw } from "./listing.ts";
 import type { DestinationClient, BackupStorage } from "./destination-client.ts";
+import type { DrillRecord } from "./drill/record.ts";
 import { createOriginCheck, type RestoreOwner } from "./origin-check.ts";
 import { readBackup } from "./read-backup.ts";
 import { InvalidSnapshotError, type VerifiedSnapshot } from "./read-snapshot.ts";
@@ -23,7 +24,7 @@ export type GoodSnapshot = {
   readonly read: VerifiedSnapshot;
   /** Undefined if there is none, or if it describes another file. */
   readonly metadata: SnapshotMetadata | undefined;
-  /** A sentence that a person must read before a restore, because the snapshot may not be of this cluster. */
+  /** What a person must read before a restore, because the snapshot may not be of this cluster, or may not restore. */
   readonly caution?: string | undefined;
 };
 
@@ -44,6 +45,8 @@ export type LastGoodSearch = {
   readonly name?: string | undefined;
   /** Snapshots of other clusters are skipped. */
   readonly owner?: RestoreOwner | undefined;
+  /** The last restore drill from a destination. */
+  readonly lastDrill?: (destination: string) => Promise<DrillRecord | undefined>;
   /** Replaces `readBackup`, to keep the bytes too. An error of its own ends the search. */
   readonly verify?: (content: AsyncIterable<Uint8Array>, bytes: number | undefined) => Promise<VerifiedSnapshot>;
 };
@@ -83,13 +86,21 @@ export async function findLastGood(clients: readonly DestinationClient[], search
   );
   const reporting = found === undefined ? chosen.filter(({ storage }) => storage === undefined) : [];
   return {
-    found,
+    found: found && (await withDrillCaution(found, search)),
     passedOver: [...broken.map(({ text }) => text), ...flawed],
     unread: [
       ...candidateLists.flatMap((candidateList) => unreadOf(candidateList, failed)),
       ...reporting.map(({ name }) => `${name}: it only reports backups, and sealwatch cannot read their files`),
     ],
   };
+}
+
+/** The snapshot is not passed over, because a drill also fails for reasons of its own, such as a full scratch disk. */
+async function withDrillCaution(found: GoodSnapshot, { lastDrill }: LastGoodSearch): Promise<GoodSnapshot> {
+  const drill = await lastDrill?.(found.destination).catch(() => undefined);
+  if (drill === undefined || drill.passed) return found;
+  const failed = `Do not count on ${found.key}: the last restore drill from ${found.destination} did not pass. ${drill.summary}`;
+  return { ...found, caution: [found.caution ?? [], failed].flat().join(" ") };
 }
 
 async function tryInOrder(candidates: readonly Candidate[], search: LastGoodSearch) {

@@ -41,7 +41,9 @@ export const backupLastGood = defineCheck({
     served_time: z.string().describe("When sealwatch last saw an active node in the cluster."),
     served_index: z.int().describe("The raft index that this leader had committed then."),
     passed_over: z.array(z.string()).describe("Newer snapshots that are corrupt or of another cluster, each with why."),
-    caution: z.string().describe("A warning if it may be of another cluster, or the cluster had another id before."),
+    caution: z
+      .string()
+      .describe("A warning if it may be of another cluster or of a former id, or if the last restore drill failed."),
     unread: z
       .array(z.string())
       .describe("Destinations and files that could not be read, each with why. They may hold a newer snapshot."),
@@ -62,6 +64,7 @@ export const backupLastGood = defineCheck({
       signal,
       destination: destination === "" ? undefined : destination,
       name: name === "" ? undefined : name,
+      lastDrill: async (from) => await services.restoreDrills?.last(cluster.name, from, { signal }),
       owner: await identifyCluster(cluster, signal),
     });
     const served = await services.lastServed?.(cluster.name);

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { peekRecords } from "../../app/peek-records.ts";
 import { openLastGood } from "../../app/last-good.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock } from "../../app/system.ts";
@@ -9,6 +10,7 @@ import { writeVerified } from "../../backup/stored-snapshots.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import { identifyCluster } from "../../lib/identify-cluster.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
+import { readDrillRecords } from "../../runs/store/drill-records.ts";
 import { chooseCluster } from "../choose-cluster.ts";
 import { EXIT, table, type Io } from "../io.ts";
 import type { Cli } from "../options.ts";
@@ -35,7 +37,9 @@ export async function snapshotFetch(cli: Cli, settings: ConfigSettings, file: st
     { config: chosen, store: settings.config.store, env },
     async (opened) => await identifyCluster(opened, signal),
   );
-  const search = { signal, owner, destination: flags.from, name: flags.snapshot, verify: copyTo(file, cli) };
+  const lastDrill = async (destination: string) =>
+    await peekRecords(settings.config.store, env, async (get) => await readDrillRecords(get)(cluster, destination));
+  const search = { signal, owner, lastDrill, destination: flags.from, name: flags.snapshot, verify: copyTo(file, cli) };
   const result = await openLastGood(settings.config, { env })(cluster, search);
   const { found, passedOver, unread } = result;
   for (const text of passedOver) io.err(`passed over: ${text}`);

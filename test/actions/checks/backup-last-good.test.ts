@@ -31,6 +31,17 @@ describe("backup.last-good", () => {
     expect(await backupLastGood.read({ ...lost, services }, {})).toMatchObject({ found: false, leases: -1 });
   });
 
+  it("gives the search the last restore drill of a destination", async () => {
+    const seen: unknown[] = [];
+    const findLastGood: FindLastGood = async (cluster, search) => {
+      seen.push(await search.lastDrill?.("far"));
+      return await findsNone(cluster, search);
+    };
+    const restoreDrills = { last: async (_cluster: string, destination: string) => ({ destination, passed: false }) };
+    await backupLastGood.read({ ...lost, services: { findLastGood, restoreDrills: restoreDrills as never } }, {});
+    expect(seen).toEqual([{ destination: "far", passed: false }]);
+  });
+
   it("says how many it leaves out of a long list", async () => {
     const passedOver = ["a", "b", "c", "d", "e", "f", "g"];
     const findLastGood: FindLastGood = async () => ({ found: undefined, passedOver, unread: [] });

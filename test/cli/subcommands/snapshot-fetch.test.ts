@@ -1,8 +1,13 @@
-import { mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { randomBytes } from "node:crypto";
+import { appendFile, mkdir, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
+import { openStore } from "../../../src/app/open-store.ts";
+import { silentLogger } from "../../../src/lib/logger.ts";
+import { createDrillRecords } from "../../../src/runs/store/drill-records.ts";
 import { damaged, metadataOf, snapshotOfDay } from "../../backup/dated-snapshot.ts";
+import { packSnapshot, snapshotParts } from "../../backup/make-snapshot.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { call } from "../captured-io.ts";
 
@@ -55,6 +60,28 @@ describe("sealwatch snapshot fetch", () => {
   ])("leaves no file when %s is requested", async (name, why) => {
     expect(await fetchWith("--snapshot", name)).toMatchObject({ code: 1, out: "", err: expect.stringContaining(why) });
     expect(await readdir(at("out"))).toEqual([]);
+  });
+
+  it("refuses a snapshot that the seal did not sign, as in an outage of the KMS", async () => {
+    await writeFile(at("far/4.snap"), packSnapshot(snapshotParts(randomBytes(32_768)).slice(0, 3)));
+    const { out } = await fetchWith("--json", "--snapshot=4.snap");
+    expect(JSON.parse(out)).toMatchObject({
+      fetched: false,
+      passedOver: [expect.stringContaining("SHA256SUMS.sealed is missing")],
+    });
+  });
+
+  it.each([
+    ["failed", false, expect.stringContaining("it stayed sealed")],
+    ["passed", true, undefined],
+  ])("knows that the last restore drill %s", async (_name, passed, caution) => {
+    const drill = { startedAt: 1, durationMs: 1, passed, snapshot: "2.snap", summary: "it stayed sealed" };
+    await appendFile(at("sealwatch.yaml"), stringify({ store: { path: at("store.db") } }));
+    const store = await openStore({ path: at("store.db") }, { env: {}, logger: silentLogger });
+    await createDrillRecords(store.records).put("prod", "far", drill);
+    await store.close();
+
+    expect((JSON.parse((await fetchWith("--json")).out) as { caution?: string }).caution).toEqual(caution);
   });
 
   it("never replaces a file", async () => {
