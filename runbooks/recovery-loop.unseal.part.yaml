@@ -37,7 +37,8 @@ steps:
         with: { node: "${next.node}", uid: "${steps.old_pod.uid}", unsealed: false }
       - id: again
         title: ${next.title}
-        remedy: { kind: restart, node: "${next.node}", outage: next.leader == "", despite: [hanging-takeover] }
+        remedy:
+          { kind: restart, node: "${next.node}", outage: next.leader == "", despite: [hanging-takeover, older-image] }
         manual:
           - { when: next.seal_change != "", say: "${next.seal_change}" }
           - { needs: evict_sealed, say: A new pod starts., warning: Do not restart it again. }

@@ -3,7 +3,13 @@ steps:
   - id: update
     title: ${next.title}
     when: kind == "update"
-    remedy: { kind: restart, node: "${next.node}", outage: next.leader == "" || next.quorum == next.replicas }
+    remedy:
+      {
+        kind: restart,
+        node: "${next.node}",
+        outage: next.leader == "" || next.quorum == next.replicas,
+        despite: [older-image],
+      }
     manual:
       - ${next.reason}
       - { when: next.seal_change != "", say: "${next.seal_change}" }

@@ -38,8 +38,10 @@ export type Diagnosis = {
   /** Reads `secretDelivery` now. A poll only uses the last reading. */
   readonly refreshDelivery?: ((cluster: string) => Promise<void>) | undefined;
   readonly lastProgress: LastProgress;
-  /** The storage and the members as they were last reported. Makes no request. */
-  readonly lastLayout: (cluster: string) => Promise<Pick<ClusterState["last"], "layout" | "members" | "raftHistory">>;
+  /** The storage, the members and their versions as they were last reported. Makes no request. */
+  readonly lastLayout: (
+    cluster: string,
+  ) => Promise<Pick<ClusterState["last"], "layout" | "members" | "raftHistory" | "nodeHistory">>;
   /** The intentional seals and the upgrade that the last poll found. Makes no request. */
   readonly lastOperations: (cluster: string) => Promise<Operations | undefined>;
   /** Vault or OpenBao, according to the last node that responded. Makes no request. */

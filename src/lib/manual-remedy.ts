@@ -24,6 +24,9 @@ export type Instruction = {
 /** In the `despite` of a stop with `outage`, this value means that no problem withdraws the instruction. */
 export const ALL_PROBLEMS = "all";
 
+/** In `despite`, this value means that the task itself sets the StatefulSet's image before it deletes a pod. */
+export const OLDER_IMAGE = "older-image";
+
 /** The check by which a run queries the diagnosis about an instruction. */
 export const REMEDY_CHECK = "cluster.remedy";
 

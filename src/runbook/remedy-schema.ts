@@ -39,7 +39,7 @@ export const Remedy = z.strictObject({
     .array(z.string().regex(/^[a-z]+(?:-[a-z]+)*$/u, "a problem's name, such as audit-device-blocks"))
     .optional()
     .describe(
-      "The problems whose prohibitions do not apply, because this is their cure. [all] is for an emergency stop.",
+      "The problems whose prohibitions do not apply, because this is their cure. [all] is for an emergency stop, and [older-image] for a restart that sets the image first.",
     ),
   typed: z
     .union([z.literal(true), Condition], "true or a condition")

@@ -3,10 +3,12 @@ import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import type { Pod, StatefulSet } from "../../kubernetes/workload.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
+import { isOlderVersion, tagOf, versionOfTag } from "../../lib/version.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { orUnknown, refusedCall } from "../shared/calls.ts";
 import { evaluateEviction } from "../shared/kubernetes/budgets.ts";
 import { readLossFacts } from "../shared/kubernetes/loss.ts";
+import { objectToOlderImage } from "../shared/kubernetes/older-image.ts";
 import {
   isOutdated,
   KUBERNETES_LIMITS,
@@ -73,14 +75,29 @@ async function readFacts(context: ActionContext, input: Input): Promise<readonly
   const name = target.pod;
   const [set, pod] = await Promise.all([workload.statefulSet(context), workload.pod(name, context)]);
   if (pod?.uid !== uid) return [{ name: "pod", ok: false, value: pod?.uid ?? null, text: replaced(name, pod) }];
-  const [loss, budgets, permitted] = await Promise.all([
+  const [loss, budgets, permitted, version] = await Promise.all([
     readLossFacts(context, { ...target, isPodReady: pod.isReady, mayLead, mayBeUnsealed }),
     workload.budgets(pod.labels, context),
     readPermittedFact(context, PERMISSIONS.evictPod),
+    readVersionFacts(context, node, set),
   ]);
   const { allows, why } = evaluateEviction(pod, budgets);
   const budget = { name: "budget", ok: allows, value: allows, text: why };
-  return [podFact(pod, set), templateFact(pod, set, input), ...loss, budget, permitted];
+  return [podFact(pod, set), templateFact(pod, set, input), ...version, ...loss, budget, permitted];
+}
+
+/** The cluster is polled only if a newer version is known to have been active, so a sealed node usually needs no token. */
+async function readVersionFacts(
+  context: ActionContext,
+  node: string,
+  set: StatefulSet,
+): Promise<readonly Precondition[]> {
+  const { cluster, services, signal } = context;
+  const { nodeHistory } = (await services.lastLayout?.(cluster.name)) ?? {};
+  if (!isOlderVersion(versionOfTag(tagOf(set.image)), nodeHistory?.value.version)) return [];
+  const evaluation = await services.diagnose?.(cluster, { signal });
+  const text = evaluation && objectToOlderImage(evaluation, [node], { settings: workloadOf(context).settings, set });
+  return text === undefined ? [] : [{ name: "version", ok: false, value: set.image, text }];
 }
 
 function replaced(name: string, pod: Pod | undefined): string {

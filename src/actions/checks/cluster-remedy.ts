@@ -1,11 +1,15 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
+import type { Evaluation } from "../../diagnosis/evaluation/evaluation.ts";
 import { diskCheckOf, nodesBroughtBack, type DiskCheck } from "../../diagnosis/guards/disk-check.ts";
 import { isAlwaysAllowed, objectToInstruction } from "../../diagnosis/guards/instructions.ts";
 import { asSeenBy, objectAsRunInCharge } from "../../diagnosis/advice/run-in-charge.ts";
-import { MANUAL_REMEDIES, REMEDY_CHECK } from "../../lib/manual-remedy.ts";
-import { defineCheck } from "../action.ts";
+import { MANUAL_REMEDIES, OLDER_IMAGE, REMEDY_CHECK, type Instruction } from "../../lib/manual-remedy.ts";
+import { defineCheck, type ActionContext } from "../action.ts";
 import { requiredService } from "../services.ts";
+import { objectToOlderImage } from "../shared/kubernetes/older-image.ts";
+
+const STATEFUL_SET_MS = 2000;
 
 /** A run reads it for every manual step that declares a `remedy`. */
 export const clusterRemedy = defineCheck({
@@ -24,7 +28,8 @@ export const clusterRemedy = defineCheck({
   }),
   sentence: ({ objection }, { kind }) => objection || `No known problem forbids this ${kind}.`,
   policy: DIAGNOSIS_POLICY,
-  read: async ({ cluster, services, signal, run }, input) => {
+  read: async (context, input) => {
+    const { cluster, services, signal, run } = context;
     if (isAlwaysAllowed(input)) return { objection: "", check_first: "" };
     const diagnose = requiredService(services.diagnose, {
       task: "say whether a remedy is safe",
@@ -34,11 +39,26 @@ export const clusterRemedy = defineCheck({
     const evaluation = asSeenBy(run, await diagnose(cluster, { signal }));
     const check = diskCheckOf(evaluation, nodesBroughtBack(evaluation, input));
     return {
-      objection: objectAsRunInCharge(evaluation, input) ?? objectToInstruction(evaluation, input) ?? "",
+      objection:
+        objectAsRunInCharge(evaluation, input) ??
+        objectToInstruction(evaluation, input) ??
+        (await objectToNewPod(context, evaluation, input)) ??
+        "",
       check_first: check === undefined ? "" : describeCheck(check),
     };
   },
 });
+
+/** On Kubernetes a restart replaces the pod. A StatefulSet that cannot be read in time does not hold up a recovery. */
+async function objectToNewPod(
+  { cluster, services, signal }: ActionContext,
+  evaluation: Evaluation,
+  { kind, nodes, despite = [] }: Instruction,
+): Promise<string | undefined> {
+  const workload = kind === "restart" && !despite.includes(OLDER_IMAGE) ? services.workload?.(cluster.name) : undefined;
+  const set = await workload?.statefulSet({ signal, timeoutMs: STATEFUL_SET_MS }).catch(() => undefined);
+  return workload && set && objectToOlderImage(evaluation, nodes, { settings: workload.settings, set });
+}
 
 function describeCheck({ reason, advice, command }: DiskCheck): string {
   const block = command === "" ? [] : ["```", command, "```"];

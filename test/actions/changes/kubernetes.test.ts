@@ -1,6 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Action, ActionContext, Check, Values } from "../../../src/actions/action.ts";
 import { actions, checks } from "../../../src/actions/registry.ts";
+import { diagnosisServices } from "../../../src/app/diagnose.ts";
+import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { grantsFor, PERMISSIONS } from "../../../src/lib/kubernetes-role.ts";
 import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
@@ -89,6 +91,20 @@ describe("kubernetes.restart-pod", () => {
 
   it("restarts a node that raft has removed, although the two voters that are left forbid their own restart", async () => {
     expect(await bind("restart-pod", POD).broken(withoutTarget())).toEqual([]);
+  });
+
+  it.each([
+    ["hashicorp/vault:1.21.4", false, ["version"]],
+    ["hashicorp/vault:2.6.2", true, []],
+  ])("evaluates the image %s after 2.6.2 has been active", async (image, update, broken) => {
+    const fake = well();
+    const diagnosis = createDiagnosis();
+    const services = diagnosisServices(diagnosis, { now: () => 0 });
+    await services.diagnose?.(fake.cluster, contextOf(fake));
+    const { workload } = createFakeKubernetes({ image });
+    const action = bindAction("kubernetes.restart-pod", { ...POD, update }, { ...services, workload: () => workload });
+
+    expect(await action.broken(fake)).toEqual(broken);
   });
 
   it("needs no token for a node that says that it is sealed", async () => {

@@ -6,7 +6,7 @@ import { runKubectl } from "./kubectl.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { RECOVERING } from "./recovering.ts";
 import { versionsOf } from "./rollback-steps.ts";
-import { answeredBy, runDrill } from "./run-drill.ts";
+import { abortedBy, answeredBy, runDrill } from "./run-drill.ts";
 import { statusOf } from "./status-of.ts";
 import { newImageOf, recreatePod, startOldPods } from "./upgrade-pods.ts";
 import { VERSIONS } from "./upgrade-steps.ts";
@@ -54,5 +54,35 @@ describeOnBoth([...NEEDS, "kubectl"], "a pod that an unfinished upgrade left wit
     );
 
     expect([recovered.ended.run, await versionsOf(cluster)]).toMatchObject([{ result: "resolved" }, [NEW, NEW, NEW]]);
+  });
+
+  it("withholds the restart of an upgraded standby until the StatefulSet has its image again", async () => {
+    await using fixture = await startOldPods(product, { runbooks: ["restart-standbys"] });
+    const { cluster, pods } = fixture;
+    const [upgraded] = await standbysOf(cluster);
+    await pods.setImage(newImageOf(product));
+    await recreatePod(fixture, upgraded);
+    await waitUntilSettled(cluster);
+    await pods.setImage(pods.firstImage);
+    const seen: string[] = [];
+
+    await runDrill(
+      fixture,
+      { command: "runbook restart-standbys prod" },
+      {
+        "each.works": answeredBy("alice", "yes"),
+        "each.restart withdrawn": async ({ loaded: { run } }) => {
+          const text = run.status === "open" && "text" in run.phase ? run.phase.text : "";
+          seen.push("withdrawn");
+          await runKubectl(fixture, /^kubectl .*$/mu.exec(text)?.[0] ?? text);
+        },
+        "each.restart": async (moment) => {
+          seen.push(...commandsOf(moment));
+          await abortedBy("alice", "that is enough")(moment);
+        },
+      },
+    );
+
+    expect(seen).toEqual(["withdrawn", expect.stringContaining(`delete pod ${upgraded.name}`)]);
   });
 });
