@@ -253,7 +253,7 @@ steps:
     when: alone && inputs.replication == "dr"
     ask: >-
       `${inputs.cluster}` needs a secondary. A primary that it has replaced must be running and unsealed, reachable only
-      by you and this cluster, and on the same or a newer version.
+      by you and this cluster, and on the same or a newer version. Start and unseal it only behind that fence.
     answer: { type: enum, options: [not now, "it runs, fenced"] }
     labels: { not now: Not now, "it runs, fenced": Make it the secondary }
   - id: bring_back

@@ -32,6 +32,12 @@ steps:
     title: Check the cluster
     summary: Check that every node is healthy, and has caught up.
     include: first-look
+  - id: interrupted
+    title: An earlier rotation was interrupted
+    when: steps.look.problems.is.unfinished_rotation == "there"
+    say: Nothing was rotated, because that would not give the standbys the missing key. Start the runbook restart-standbys.
+    offer: restart-standbys
+    finish: stopped
   - id: unwell
     title: The cluster is not healthy
     when: needs_recovery || steps.look.problems.critical > 0

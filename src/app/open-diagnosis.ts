@@ -16,6 +16,7 @@ import type { Logger } from "../lib/logger.ts";
 import { buildName } from "../lib/package/files.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
 import { siteOf, withOperator } from "../lib/site.ts";
+import { createRecordedPromotions } from "../runs/runner/recorded-promotions.ts";
 import { createRecordedRuns } from "../runs/runner/recorded-runs.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { hasLogSource } from "./log-targets.ts";
@@ -82,7 +83,7 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
       backups: backupsOf(options, name),
       keys: keysOf(name, isFresh()),
       delivery: delivery.sourceOf(name),
-      runs: runsOf(storedName(config(), name), storeMs),
+      ...runsOf(storedName(config(), name), storeMs),
       records: options.records,
       collectors: collectors ?? usedCollectors(config()),
       thresholds: config().thresholds,
@@ -160,14 +161,20 @@ function backupsOf({ config, watches }: DiagnosisOptions, name: string): Sources
   return config().clusters.some((each) => each.name === name && each.backups.length > 0) ? undefined : () => [];
 }
 
-function runSource({ view }: DiagnosisOptions): (cluster: string, withinMs: number) => Sources["runs"] {
-  const read = createRecordedRuns();
-  return (cluster, withinMs) => async (since) => {
-    const reading = view(async ({ runs }) => await read(runs, cluster, since));
-    const runs = await withDeadline(reading, { timers: systemTimers, timeoutMs: withinMs }, () => {
-      throw lateStore();
-    });
-    return runs ?? [];
+function runSource({
+  view,
+}: DiagnosisOptions): (cluster: string, withinMs: number) => Pick<Sources, "runs" | "promotions"> {
+  const [readRuns, readPromotions] = [createRecordedRuns(), createRecordedPromotions()];
+  return (cluster, timeoutMs) => {
+    const inTime = async <T>(reading: Promise<readonly T[] | undefined>): Promise<readonly T[]> =>
+      (await withDeadline(reading, { timers: systemTimers, timeoutMs }, () => {
+        throw lateStore();
+      })) ?? [];
+    return {
+      runs: async (since) => await inTime(view(async ({ runs }) => await readRuns(runs, cluster, since))),
+      promotions: async () =>
+        (await inTime(view(async ({ runs }) => await readPromotions(runs)))).filter((each) => each.cluster !== cluster),
+    };
   };
 }
 

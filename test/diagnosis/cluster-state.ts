@@ -83,6 +83,7 @@ export function buildClusterState({
     leaderless: updateLeaderless(observation, last.leaderless),
     progress: updateProgress(observation, last.progress),
     shares: updateShares(observation, last.shares),
+    failover: { addresses: [], clearedAt: at },
     standbyReads: { faults: [], readAt: at, roles: "" },
     ...facts,
   };

@@ -27,7 +27,26 @@ export type RecordedRun = {
   readonly sealedByHandAt?: Timestamp | undefined;
   /** The run has found no node left on which a revoked token could work. */
   readonly mayAdmitClients?: boolean;
+  /** When the run last called a rotation of the encryption key that got no answer, and may have taken effect. */
+  readonly cutRotationAt?: Timestamp | undefined;
+  /** The nodes that people have restarted, or that have reported the new key, each with the start of that step. */
+  readonly keyringLoads?: readonly { readonly node: string; readonly at: Timestamp }[];
 };
+
+/** The promotion of a DR secondary. */
+export const Promotion = z.object({
+  /** The promoted cluster. */
+  cluster: z.string(),
+  run: z.string(),
+  at: z.number(),
+  /** The cluster was seen as the primary afterwards. */
+  isConfirmed: z.boolean(),
+  /** These two identify the old primary. Each is empty if the secondary did not report it. */
+  primaryAddress: z.string(),
+  replicationId: z.string(),
+});
+
+export type Promotion = z.infer<typeof Promotion>;
 
 export const Sighting = z.object({
   /** Absent for every node, including those that sealwatch cannot see. */

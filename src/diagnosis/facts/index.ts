@@ -6,6 +6,7 @@ import { ceremonies } from "./ceremonies.ts";
 import { delivery } from "./delivery.ts";
 import { dependencies } from "./dependencies.ts";
 import { failingSeals, leaseQuotas, license, replication } from "./enterprise.ts";
+import { failover } from "./failover.ts";
 import { notForwarding } from "./forwarding.ts";
 import { kmsKeys } from "./kms-keys.ts";
 import { latency } from "./latency.ts";
@@ -40,6 +41,7 @@ export const FACTS = {
   delivery,
   dependencies,
   failingSeals,
+  failover,
   gaugeNames,
   irrevocable,
   keyringSince,

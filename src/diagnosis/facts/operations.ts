@@ -6,6 +6,7 @@ import { defineFact, type FactReads } from "./fact.ts";
 import { viewOf } from "../observation/leader-status.ts";
 import type { NodeView } from "../observation/observation.ts";
 import { RunInCharge, type RecordedRun } from "../advice/recorded-run.ts";
+import { CutRotation, updateCutRotation } from "./cut-rotation.ts";
 import { SealCoverage, updateCoverage } from "./seal-coverage.ts";
 
 const Operation = z.object({ run: z.string(), by: z.string(), at: z.number() });
@@ -44,6 +45,7 @@ export const Operations = z.object({
     isVersionRequired: z.boolean().optional(),
     isRollback: z.boolean().optional(),
   }).optional(),
+  cutRotation: CutRotation.optional(),
   inCharge: RunInCharge.optional(),
   /** The newest recovery that a run has led. It is `over` once a node was active after the run's end. */
   recovery: z.object({ run: z.string(), session: z.string(), status: z.enum(["open", "ended", "over"]) }).optional(),
@@ -67,8 +69,8 @@ export const operations = defineFact<Operations>({
   policy: [],
   read: async ({ observation, runs }, before) => {
     const last = before?.value ?? NONE;
-    const isQuiet = areAllUnsealed(observation) && last.seals.length === 0;
-    const since = isQuiet ? observation.at : Math.min(last.readAt, observation.at);
+    const isFirstAndQuiet = last.readAt === 0 && last.seals.length === 0 && areAllUnsealed(observation);
+    const since = isFirstAndQuiet ? observation.at : Math.min(last.readAt, observation.at);
     try {
       return updateOperations(observation, (await runs?.(since - OVERLAP_MS)) ?? [], last);
     } catch (error) {
@@ -116,6 +118,7 @@ function updateOperations(
       isVersionRequired: upgrading?.isVersionRequired,
       isRollback: upgrading && hasEntered(upgrading, "rollback"),
     },
+    cutRotation: updateCutRotation(observation, runs, last.cutRotation),
     inCharge: runInCharge(open, seals),
     recovery: updateRecovery(observation, runs, last.recovery),
     readAt: observation.at,

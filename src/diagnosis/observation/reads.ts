@@ -10,7 +10,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import type { Deadline } from "./call-budget.ts";
 import type { DeliverySource } from "../delivery/source.ts";
 import type { NodeProbe } from "./probe-nodes.ts";
-import type { RecordedRun } from "../advice/recorded-run.ts";
+import type { Promotion, RecordedRun } from "../advice/recorded-run.ts";
 
 /** One series of Vault's own metrics. `name` lacks the prefix (`vault_`, `openbao_`) and the host name. */
 export type NativeSample = {
@@ -47,6 +47,8 @@ export type Sources = {
   readonly delivery?: DeliverySource | undefined;
   /** The runs that are open or ended after `since`; absent without a store. */
   readonly runs?: ((since: Timestamp) => Promise<readonly RecordedRun[]>) | undefined;
+  /** The promotions of other clusters; absent without a store. */
+  readonly promotions?: (() => Promise<readonly Promotion[]>) | undefined;
   /** Absent if no node has a log source. Never throws. */
   readonly logs?: ((signal: AbortSignal) => Promise<ClusterLogs | undefined>) | undefined;
   /** Set only in the server process. */

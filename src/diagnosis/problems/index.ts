@@ -71,6 +71,7 @@ import { quorumAtRisk } from "./quorum-at-risk.ts";
 import { refusingNode } from "./refusing-node.ts";
 import { rejectedShares } from "./rejected-shares.ts";
 import { removedNode } from "./removed-node.ts";
+import { replacedPrimary } from "./replaced-primary.ts";
 import { replicationBroken } from "./replication-broken.ts";
 import { replicationLagging } from "./replication-lagging.ts";
 import { requestLimit } from "./request-limit.ts";
@@ -98,6 +99,7 @@ import { tooFewVoters } from "./too-few-voters.ts";
 import { twoLeaders } from "./two-leaders.ts";
 import { unaskedNode } from "./unasked-node.ts";
 import { unfinishedRestore } from "./unfinished-restore.ts";
+import { unfinishedRotation } from "./unfinished-rotation.ts";
 import { unfinishedSealMigration } from "./unfinished-seal-migration.ts";
 import { unfixedVersion } from "./unfixed-version.ts";
 import { unheardMember } from "./unheard-member.ts";
@@ -185,6 +187,7 @@ export const PROBLEMS: readonly Problem[] = [
   refusingNode,
   rejectedShares,
   removedNode,
+  replacedPrimary,
   replicationBroken,
   replicationLagging,
   requestLimit,
@@ -212,6 +215,7 @@ export const PROBLEMS: readonly Problem[] = [
   twoLeaders,
   unaskedNode,
   unfinishedRestore,
+  unfinishedRotation,
   unfinishedSealMigration,
   unfixedVersion,
   unheardMember,

@@ -22,7 +22,14 @@ export const missingKey = defineProblem({
     "The usual cause is a rotation of the keyring that was interrupted, or that happened while {node} was unavailable.",
   ],
   forbids: { remove: "{node} runs and has its data" },
-  explains: ["quorum-at-risk", "cut-off-standby", "forwarding-fails", "stalled-standby", "standby-fails"],
+  explains: [
+    "quorum-at-risk",
+    "cut-off-standby",
+    "forwarding-fails",
+    "stalled-standby",
+    "standby-fails",
+    "unfinished-rotation",
+  ],
   runbook: "diagnose",
   alert: "VaultStandbyLacksKey",
   // After a rotation that went well, a standby can take some seconds to load the new key.

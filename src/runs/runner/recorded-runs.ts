@@ -8,6 +8,7 @@ import { replay } from "../engine/evolve.ts";
 import type { Run } from "../engine/run.ts";
 import type { ListedRun, RunStore } from "./ports.ts";
 import { recordedChargeOf } from "./recorded-charge.ts";
+import { recordedRotationOf } from "./recorded-rotation.ts";
 import { recordedSealOf } from "./recorded-seal.ts";
 
 /** The limit applies separately to a cluster's open runs and to its finished runs. */
@@ -86,6 +87,7 @@ function recordOf(
     ...(typeof version === "string" && { version, isVersionRequired: results.some(requiresVersion) }),
     recovery: recoveryOf(events),
     ...recordedSealOf(events),
+    ...recordedRotationOf(events),
     calls: events.flatMap((event, index) =>
       event.type === "StepAttempted" ? callOf(event, events.slice(index + 1)) : [],
     ),

@@ -63,6 +63,7 @@ const Replication = z
   .object({
     mode: z.string(),
     state: z.string().default(""),
+    cluster_id: z.string().default(""),
     last_wal: z.number().optional(),
     last_dr_wal: z.number().optional(),
     last_performance_wal: z.number().optional(),
@@ -81,6 +82,8 @@ const Replication = z
       mode: kind.mode,
       /** `running`, `stream-wals`, `merkle-diff`, `merkle-sync` or `idle`; empty while disabled. */
       state: kind.state,
+      /** The id that a primary shares with its secondaries; empty while disabled. */
+      replicationId: kind.cluster_id,
       /** The last entry that this cluster wrote to its write-ahead log. */
       lastWal: kind.last_wal,
       /** On a primary: the last of these that is meant for its secondaries. */

@@ -14,6 +14,8 @@ export type EnterpriseProxy = AsyncDisposable & {
   /** The address of the real server. */
   vault: string;
   role: ReplicationRole;
+  /** The API address that a secondary reports for its primary. */
+  primary?: string;
   /** The changes of replication that were accepted, in order. */
   readonly accepted: string[];
 };
@@ -53,7 +55,7 @@ export async function startEnterpriseProxy(role: ReplicationRole): Promise<Enter
 
 async function handleRequest(proxy: EnterpriseProxy, incoming: ProxyRequest): Promise<ProxyResponse> {
   const [path = ""] = incoming.path.split("?");
-  const dr = replicationOf(proxy.role);
+  const dr = statusOf(proxy);
   const isSecondary = dr["mode"] === "secondary";
   if (path === "sys/replication/status") return json(200, { data: { dr, performance: replicationOf("disabled") } });
   if (path === `${DR}status`) return json(200, { data: dr });
@@ -66,6 +68,12 @@ async function handleRequest(proxy: EnterpriseProxy, incoming: ProxyRequest): Pr
   if (path !== "sys/health") return passed;
   const health = { ...(JSON.parse(String(passed.body)) as object), enterprise: true, replication_dr_mode: dr["mode"] };
   return json(isSecondary ? 472 : passed.status, health);
+}
+
+function statusOf({ role, primary }: EnterpriseProxy): Record<string, unknown> {
+  const dr = replicationOf(role);
+  if (primary === undefined || !Array.isArray(dr["primaries"])) return dr;
+  return { ...dr, primaries: dr["primaries"].map((peer: object) => ({ ...peer, api_address: primary })) };
 }
 
 /** A secondary wants its operation token in the body, and a primary a token in the header. The real server validates both. */

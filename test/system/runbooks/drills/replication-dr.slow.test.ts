@@ -1,13 +1,15 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
+import type { StatusReport } from "../../../../src/diagnosis/reports/status-report.ts";
 import { describeWith, describeOnBoth } from "../../../support/real.ts";
-import { answeredBy, runDrill, doneBy, fixedBy, type StepContext, type StepHandler } from "./run-drill.ts";
+import { abortedBy, answeredBy, runDrill, doneBy, fixedBy, type StepContext, type StepHandler } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { ACTIVATION, startEnterpriseProxy, type EnterpriseProxy } from "./enterprise-proxy.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
+import { problemsIn } from "./status-of.ts";
 
 const PATIENCE_MS = 400_000;
 const BROKEN = { alert: "VaultReplicationBroken", labels: { replication: "dr" } };
@@ -121,6 +123,57 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
     );
 
     it(
+      "an aborted promotion: the old primary is not to be started, until a run finds that nothing was promoted",
+      async () => {
+        await using proxy = await startEnterpriseProxy("secondary cut off");
+        const old = await startEnterpriseProxy("primary cut off");
+        await old[Symbol.asyncDispose]();
+        await using fixture = await startBehind(proxy);
+        const statusOfOld = await configureOld(fixture, proxy, old);
+        const fenced = { next: { problem: "replaced-primary", command: "" } };
+        expect(await statusOfOld()).toMatchObject({ next: { step: "start" } });
+
+        await runDrill(fixture, BROKEN, {
+          ...UP_TO_THE_FENCE,
+          operation: confirmed(async () => expect(await statusOfOld()).toMatchObject(fenced)),
+          promote: abortedBy("alice", "the terminal hangs"),
+        });
+        expect(await statusOfOld()).toMatchObject(fenced);
+
+        await runDrill(
+          fixture,
+          { command: "runbook replication-dr prod" },
+          { primary: abortedBy("alice", "it is back") },
+        );
+        expect(await statusOfOld()).toMatchObject({ next: { step: "start" } });
+      },
+      PATIENCE_MS,
+    );
+
+    it(
+      "a finished promotion: the old primary stays fenced until it is demoted",
+      async () => {
+        await using proxy = await startEnterpriseProxy("secondary cut off");
+        await using old = await startEnterpriseProxy("primary cut off");
+        await using fixture = await startBehind(proxy, old);
+        const statusOfOld = await configureOld(fixture, proxy, old);
+
+        await runDrill(fixture, BROKEN, {
+          ...UP_TO_THE_FENCE,
+          operation: doneBy("alice"),
+          promote: fixedBy(async () => (proxy.role = "primary alone")),
+          clients: doneBy("alice"),
+          old: answeredBy("alice", "not now"),
+        });
+        expect(await statusOfOld()).toMatchObject({ next: { problem: "replaced-primary", command: "" } });
+
+        old.role = "secondary cut off";
+        expect(problemsIn(await statusOfOld())).not.toContain("replaced-primary");
+      },
+      PATIENCE_MS,
+    );
+
+    it(
       "a lagging secondary: no promotion is offered, and the run ends when it follows each write",
       async () => {
         await using proxy = await startEnterpriseProxy("secondary syncing");
@@ -182,6 +235,20 @@ async function startBehind(proxy: EnterpriseProxy, other = proxy): Promise<Drill
       },
     },
   );
+}
+
+/** Configures the old primary as a second cluster. Returns the function that reads its `sealwatch status`. */
+async function configureOld(fixture: DrillFixture, secondary: EnterpriseProxy, { address }: EnterpriseProxy) {
+  secondary.primary = address;
+  await fixture.configure({
+    "clusters.1": { name: "old", nodes: [{ name: "old-0", address }], token: { env: "VAULT" } },
+  });
+  return async (): Promise<StatusReport> => {
+    const reports = JSON.parse(await fixture.terminal("status", "--json")) as readonly StatusReport[];
+    const report = reports.find(({ cluster }) => cluster === "old");
+    if (report === undefined) throw new Error("the status lacks the old primary");
+    return report;
+  };
 }
 
 async function logIn({ directory, cluster }: DrillFixture): Promise<void> {

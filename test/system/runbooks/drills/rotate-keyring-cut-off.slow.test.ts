@@ -5,9 +5,10 @@ import type { OpenBaoCluster, ServerProduct } from "../../../../src/demo/openbao
 import { describeOnBoth } from "../../../support/real.ts";
 import { waitUntilSettled } from "../../../support/settled.ts";
 import { nodesWithoutKey, stepDown } from "../../outages/cut-rotation.ts";
-import { approvedBy, runDrill, skippedBy, waitForRun, type Script } from "./run-drill.ts";
+import { abortedBy, approvedBy, runDrill, skippedBy, waitForRun, type Script } from "./run-drill.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { restartStandbys } from "./restart-standbys.ts";
+import { problemsIn, statusOf } from "./status-of.ts";
 import { termAt, allTextOf } from "./inspect.ts";
 
 jest.setTimeout(400_000);
@@ -58,8 +59,20 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cu
     const { cluster, leader } = fixture;
 
     const { ended } = await runDrill(fixture, COMMAND, GIVING_UP);
+    const status = await statusOf(fixture);
+    const again = await runDrill(fixture, COMMAND, {});
+    const moved = await runDrill(
+      fixture,
+      { command: `runbook move-leader prod node=${leader.name}` },
+      { step_down: abortedBy("alice", "it is refused") },
+    );
     const restarted = await restartStandbys(fixture);
 
+    expect(problemsIn(status)).toEqual(
+      expect.arrayContaining([expect.stringMatching(/^(?:unfinished-rotation|missing-key) /u)]),
+    );
+    expect([again.ended.run, moved.ended.run]).toMatchObject([{ result: "stopped", gates: [] }, { gates: [] }]);
+    expect(problemsIn(await statusOf(fixture)).join(" ")).not.toContain("unfinished-rotation");
     expect(ended.run).toMatchObject({ text: expect.stringContaining("Start the runbook restart-standbys") });
     expect(restarted.ended.run).toMatchObject({ result: "resolved" });
     await waitUntilSettled(cluster);
@@ -90,7 +103,9 @@ async function startCutOff(product: ServerProduct, write: number) {
     return { "vault-0": `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
   };
   const options = { product, nodes: 3, tls: false, links: true } as const;
-  const fixture = stack.use(await startDrill(options, { addresses, runbooks: ["rotate-keyring", "restart-standbys"] }));
+  const fixture = stack.use(
+    await startDrill(options, { addresses, runbooks: ["rotate-keyring", "restart-standbys", "move-leader"] }),
+  );
   await waitUntilSettled(fixture.cluster);
   const leader = await fixture.cluster.activeNode();
   expect(leader.name).toBe("vault-0");
