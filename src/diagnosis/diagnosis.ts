@@ -68,9 +68,9 @@ const RETRY_DENIED_MS = 600_000;
 
 /**
  * If a read is denied, a stored value up to this age is used. A terminal command can thus show what only the server's
- * token may read.
+ * token may read. A server that nothing scrapes polls after 85 s at the latest.
  */
-const MAX_VALUE_AGE_MS = 60_000;
+const MAX_VALUE_AGE_MS = 100_000;
 
 const MAX_POLL_MS = 60_000;
 
@@ -287,15 +287,18 @@ function isOtherProduct(product: "vault" | "openbao", { nodes }: Pick<Observatio
   return health !== undefined && health.hasVaultOnlyKeys !== (product === "vault");
 }
 
-/** The remembered value, if it is recent and came from the current leader. */
+/** The remembered value, if it is recent and complete, and came from the current leader. */
 function recentValue(
   name: FactName,
-  { at, leaderStatus }: FactReads["observation"],
+  observation: FactReads["observation"],
   before: ClusterMemory | undefined,
 ): Dated<unknown> | undefined {
-  const last = before?.last[name];
-  const isFresh = last !== undefined && Math.abs(at - last.at) <= MAX_VALUE_AGE_MS;
-  return isFresh && before?.leader !== undefined && before.leader === leaderOf(leaderStatus) ? last : undefined;
+  const [last, fact] = [before?.last[name], FACTS[name] as Fact<unknown>];
+  if (last === undefined || Math.abs(observation.at - last.at) > MAX_VALUE_AGE_MS) return undefined;
+  const isComplete = fact.isFirst?.(last.value) !== true && fact.covers?.(last.value, observation) !== false;
+  return isComplete && before?.leader !== undefined && before.leader === leaderOf(observation.leaderStatus)
+    ? last
+    : undefined;
 }
 
 function valuesToRemember(facts: ClusterState["facts"]): ClusterState["last"] {

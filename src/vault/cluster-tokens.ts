@@ -80,7 +80,7 @@ function loginToken(
 function withoutLogin(cluster: string): TokenSource {
   return {
     read: async () => {
-      const message = `cannot read ${cluster} with a token: this command does not log in; sealwatch doctor does, and sealwatch status --login`;
+      const message = `cannot read ${cluster} with a token: this command does not log in; use \`sealwatch status --login\``;
       throw new FailureError({ reason: "denied", retryable: false, message });
     },
   };

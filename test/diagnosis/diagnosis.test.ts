@@ -2,6 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createDiagnosis, createDiagnosisMemory, DIAGNOSIS_NATIVE } from "../../src/diagnosis/diagnosis.ts";
 import type { ClusterMemory } from "../../src/diagnosis/evaluation/evaluate.ts";
 import { defineProblem } from "../../src/diagnosis/evaluation/problem.ts";
+import { standbyFails } from "../../src/diagnosis/problems/standby-fails.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
 import { fakeCluster, NOW, type FakeClusterOptions } from "../exporter/cluster-fixture.ts";
 
@@ -65,7 +66,12 @@ describe("a poll without the right to read the leader's metrics", () => {
 
   it.each([
     { name: "believes what the server read just now", seconds: 30, leader: "vault-0", there: ["waits"] },
-    { name: "does not believe what is older than a minute", seconds: 61, leader: "vault-0", there: [] },
+    {
+      name: "does not believe what is older than any poll of a running server",
+      seconds: 101,
+      leader: "vault-0",
+      there: [],
+    },
     { name: "does not believe what another leader said", seconds: 30, leader: "vault-1", there: [] },
   ])("$name", async ({ seconds, leader, there }) => {
     const memory = createDiagnosisMemory();
@@ -73,5 +79,33 @@ describe("a poll without the right to read the leader's metrics", () => {
     const { problems, unknown } = await createPoll(memory)("", seconds, DENIED);
     expect(problems.map(({ name }) => name)).toEqual(there);
     expect(unknown).toHaveLength(1 - there.length);
+  });
+});
+
+describe("a poll without the right to read the standbys", () => {
+  const fault = { node: "vault-1", leaderIndex: 1, error: "internal error" };
+
+  it.each([
+    { name: "all of them", stored: {}, isKnown: true },
+    { name: "a confirmed fault", stored: { faults: [{ ...fault, count: 2, isConfirmed: true }] }, isKnown: true },
+    { name: "a fault only once", stored: { faults: [{ ...fault, count: 1, isConfirmed: false }] }, isKnown: false },
+    { name: "while one that is back now was frozen", stored: { unread: ["vault-1"] }, isKnown: false },
+  ])("knows their state if the server has read $name: $isKnown", async ({ stored, isKnown }) => {
+    const memory = createDiagnosisMemory();
+    const standbyReads = { value: { faults: [], readAt: NOW, roles: "", ...stored }, at: NOW };
+    memory.save("prod", { at: NOW, leader: "vault-0", last: { standbyReads }, since: {} });
+    const { signal } = new AbortController();
+    const options = {
+      clock: { now: () => NOW },
+      signal,
+      timeoutMs: 5000,
+      native: [],
+      collectors: new Set(["keyring"]),
+    };
+    const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "denied" }, LED[1]] });
+
+    const { unknown, unchecked } = await createDiagnosis(memory, [standbyFails]).poll(createReads(cluster, options));
+
+    expect([unknown.length, unchecked?.length]).toEqual([isKnown ? 0 : 1, 0]);
   });
 });

@@ -75,6 +75,8 @@ export type Fact<T> = {
   readonly ages?: true;
   /** True if the value is only a baseline for the next poll. Default: one poll is enough. */
   readonly isFirst?: (value: T) => boolean;
+  /** False if a value that another process has read says nothing about some of these nodes. */
+  readonly covers?: (value: T, observation: Observation) => boolean;
   /** Returns a reason if the value shows that this setup does not report the fact, and otherwise undefined. */
   readonly whyNever?: (value: T) => string | undefined;
   /** True if nothing shows that the cluster uses the feature. A denied read is then not evaluated, and not reported. */

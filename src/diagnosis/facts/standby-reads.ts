@@ -26,6 +26,8 @@ type StandbyReads = {
   readonly readAt: Timestamp;
   /** Changes with the leader, the standbys and their health, so a standby that comes back is read at once. */
   readonly roles: string;
+  /** The nodes that could not be read, because they were sealed or did not respond. */
+  readonly unread?: readonly string[];
   /** There are standbys, but none may get sealwatch's token. */
   readonly isOutOfReach?: true;
 };
@@ -56,8 +58,9 @@ export const standbyReads = defineFact<StandbyReads>({
     const { name: leader } = await reads.active();
     const all = nodes.filter((view) => isOurStandby(view) && view.name !== leader);
     const standbys = all.filter(({ name }) => entry === undefined || (entry.kind === "node" && entry.name === name));
+    const unread = nodes.filter((view) => !isOurStandby(view) && view.name !== leader).map(({ name }) => name);
     if (standbys.length === 0)
-      return { faults: [], readAt: at, roles: "", ...(entry !== undefined && { isOutOfReach: true }) };
+      return { faults: [], readAt: at, roles: "", unread, ...(entry !== undefined && { isOutOfReach: true }) };
     const roles = await rolesOf(reads, leader, standbys);
     const last = before?.value;
     if (
@@ -72,9 +75,12 @@ export const standbyReads = defineFact<StandbyReads>({
       const [symptom, earlier] = [symptoms[index], last?.faults.find(({ node }) => node === view.name)];
       return symptom === undefined ? [] : { ...symptom, ...track(view, earlier, leaderIndex) };
     });
-    return { faults, readAt: at, roles };
+    return { faults, readAt: at, roles, unread };
   },
   isFirst: ({ faults }) => faults.some(({ count }) => count === 1) && faults.every(({ isConfirmed }) => !isConfirmed),
+  covers: ({ faults, unread = [] }, { nodes }) =>
+    faults.some(({ isConfirmed }) => isConfirmed) ||
+    nodes.every((view) => !isOurStandby(view) || !unread.includes(view.name)),
   whyNever: ({ isOutOfReach }) => (isOutOfReach === true ? "only the configured address gets the token" : undefined),
 });
 

@@ -91,7 +91,7 @@ describe("sealwatch status", () => {
     await using other = await startClusterFiles({ clusters: [{ name: "prod", nodes, auth }] });
     const { code, out } = await call(["status", "--config", other.config]);
     expect(code).toBe(0);
-    expect(out).toContain("because this command does not log in; sealwatch doctor does");
+    expect(out).toContain("sealwatch status --login");
     expect(new Set(files.cluster.calls.map(({ method }) => method))).toEqual(new Set(["GET"]));
   });
 
