@@ -12,6 +12,8 @@ export type NodeStatusView = {
   readonly contact?: ConnectionFailure;
   /** The state as people read it. */
   readonly word: string;
+  /** The node reports that it is a standby, but has a critical problem that keeps it from serving. */
+  readonly isFailing?: true;
   /** Empty if the node hides it or does not respond. */
   readonly version: string;
   readonly detail: string;
@@ -21,9 +23,16 @@ export type NodeStatusView = {
 
 export function buildNodeViews(evaluation: Evaluation): readonly NodeStatusView[] {
   return evaluation.nodes.map((view) => ({
-    ...withRole(buildNodeView(view), evaluation),
+    ...withFault(withRole(buildNodeView(view), evaluation), evaluation),
     ...lagOf(view, evaluation),
   }));
+}
+
+function withFault(view: NodeStatusView, { problems }: Evaluation): NodeStatusView {
+  const isFailing = problems.some(
+    ({ node, severity, traits }) => node === view.name && severity === "critical" && traits?.recovery === "node",
+  );
+  return isFailing && view.state === "standby" ? { ...view, isFailing, word: `${view.word}, failing` } : view;
 }
 
 function lagOf({ name, membership, status }: NodeView, evaluation: Evaluation): Pick<NodeStatusView, "lag"> {

@@ -1,3 +1,4 @@
+import { isUp } from "../../lib/node-up.ts";
 import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/views/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
@@ -5,14 +6,7 @@ import { clientQuotes, quotesAbove } from "../../lib/select-quotes.ts";
 import type { Bot } from "../bot.ts";
 import { fixFor, nextFix, type Fix } from "../current-fixes.ts";
 import { changesButton, CLIENTS_RUNBOOK, hasChanges } from "../render/changes.ts";
-import {
-  clusterState,
-  firingLines,
-  isServing,
-  nextActionText,
-  problemLine,
-  noticeLines,
-} from "../render/cluster-status.ts";
+import { clusterState, firingLines, nextActionText, problemLine, noticeLines } from "../render/cluster-status.ts";
 import { type Block, context, type Content, section } from "../render/content.ts";
 import { quoteLines } from "../render/log-quotes.ts";
 import { bold, code, line } from "../render/mrkdwn.ts";
@@ -118,7 +112,7 @@ function clusterLines(
   const isIncident = lead !== undefined && lead.isMaintenance !== true;
   // Slack shows the end of a long message, so advice that can wait would push an incident's next step off a phone.
   const hasAdvice = ({ isMaintenance }: ProblemView): boolean => inFull && (isMaintenance !== true || !isIncident);
-  const shown = inFull ? nodes : nodes.filter((node) => !isServing(node));
+  const shown = inFull ? nodes : nodes.filter((node) => !isUp(node));
   return [
     `${bold(name)} ${clusterState(view)}`,
     ...noticeLines(view),
@@ -178,6 +172,6 @@ const SIGNS: Readonly<Partial<Record<NodeStatusView["state"], string>>> = {
 function nodeLine(node: NodeStatusView): string {
   const { name, state, word, version, detail } = node;
   const facts = [version, detail].filter((text) => text !== "").join(", ");
-  const sign = SIGNS[state] ?? ":black_circle:";
-  return `${sign} ${isServing(node) ? word : `*${word}*`}  ${code(name, 80)}${facts === "" ? "" : ` (${line(facts, 200)})`}`;
+  const sign = node.isFailing ? ":red_circle:" : (SIGNS[state] ?? ":black_circle:");
+  return `${sign} ${isUp(node) ? word : `*${word}*`}  ${code(name, 80)}${facts === "" ? "" : ` (${line(facts, 200)})`}`;
 }

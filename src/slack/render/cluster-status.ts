@@ -1,5 +1,6 @@
 import { noticeOf } from "../../lib/cluster-notice.ts";
 import type { NextAction } from "../../diagnosis/advice/next-action.ts";
+import { isUp } from "../../lib/node-up.ts";
 import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/views/status-view.ts";
 import { bold, code, codeBlock, line, link } from "./mrkdwn.ts";
 import { pageOf } from "./run-status.ts";
@@ -76,19 +77,13 @@ export function describeCluster(view: ClusterStatusView): string {
     .join("\n");
 }
 
-/** True if the node is active or could take over. */
-export function isServing({ state }: Pick<NodeStatusView, "state">): boolean {
-  return state === "active" || state === "standby";
-}
-
 /** Nodes with a problem come first, then the active one. */
-function weight({ state }: NodeStatusView): number {
-  if (state === "active") return 1;
-  return state === "standby" ? 0 : 2;
+function weight(node: NodeStatusView): number {
+  return isUp(node) ? Number(node.state === "active") : 2;
 }
 
 function describeNode(node: NodeStatusView): string {
   const { name, word, state, detail } = node;
-  if (isServing(node)) return `${line(name, 60)} ${word}`;
+  if (isUp(node)) return `${line(name, 60)} ${word}`;
   return `${line(name, 60)} *${word}*${state === "sealed" ? ` (${line(detail, 100)})` : ""}`;
 }

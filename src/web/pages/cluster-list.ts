@@ -1,4 +1,5 @@
 import { noticeOf } from "../../lib/cluster-notice.ts";
+import { isUp } from "../../lib/node-up.ts";
 import {
   leadProblem,
   type ClusterStatusView,
@@ -11,7 +12,6 @@ import { auditTools } from "./changes-page.ts";
 import {
   clusterDetails,
   gapsNote,
-  isUp,
   leadAdvice,
   otherProblems,
   visibleView,

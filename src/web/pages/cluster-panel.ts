@@ -1,5 +1,6 @@
 import { noticeOf } from "../../lib/cluster-notice.ts";
 import { adviceAction, type NextAction } from "../../diagnosis/advice/next-action.ts";
+import { isUp } from "../../lib/node-up.ts";
 import {
   leadProblem,
   type ClusterStatusView,
@@ -132,12 +133,9 @@ export function problemDetail({ detail, age }: ProblemView): Html {
   return html`${detail !== undefined && html`${inline(detail)}, `}${age}`;
 }
 
-export function isUp({ state }: Pick<NodeStatusView, "state">): boolean {
-  return state === "active" || state === "standby";
-}
-
-function nodeRow({ name, address, state, word, detail, version }: NodeStatusView, marked: boolean): Html {
-  const tone = isUp({ state }) ? "ok" : "bad";
+function nodeRow(node: NodeStatusView, marked: boolean): Html {
+  const { name, address, word, detail, version } = node;
+  const tone = isUp(node) ? "ok" : "bad";
   return html`<li ${marked && html`class="now"`}>
     <div class="row"><b>${name}</b><span class="chip ${tone}">${word}</span>
       <span class="grow soft">${inline(detail)}</span>

@@ -1,10 +1,10 @@
+import { isUp } from "../../lib/node-up.ts";
 import type { ClusterStatusView, NodeStatusView } from "../../diagnosis/views/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { currentNodes } from "../../runs/screen/current-nodes.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import type { ScreenContext } from "../../runs/screen/screen.ts";
 import { currentReading } from "../../runs/screen/situation.ts";
-import { isUp } from "./cluster-panel.ts";
 import { clockTag } from "./text.ts";
 
 /** The nodes with their state and lag, and those that the run is working on. Undefined without a current reading. */
