@@ -163,5 +163,7 @@ tests:
       - { series: 'sealwatch_node_up{vault_cluster="prod",vault_node="client-address"}', values: "0x20" }
       - { series: 'sealwatch_node_up{vault_cluster="test",vault_node="lb"}', values: "0x20" }
       - { series: 'sealwatch_problem{vault_cluster="test",vault_node="lb",problem="balancer-down"}', values: "1x20" }
+      - { series: 'sealwatch_node_up{vault_cluster="edge",vault_node="lb"}', values: "0x20" }
+      - { series: 'sealwatch_problem{vault_cluster="edge",vault_node="lb",problem="address-down"}', values: "1x20" }
     alert_rule_test:
       - { eval_time: 10m, alertname: VaultNodeUnreachable }

@@ -42,8 +42,8 @@ groups:
           severity: critical
           runbook: diagnose
         annotations:
-          summary: "{{ $labels.vault_cluster }} has a leader, but requests to its address {{ $labels.vault_node }} fail."
-          description: "Next: Check the load balancer: that it runs, its health check, and that it speaks to the nodes as their listeners expect (TLS, PROXY protocol). The nodes need no restart. Do not open an address that was closed on purpose, as after an emergency seal."
+          summary: "{{ $labels.vault_cluster }} has a leader, but requests to its load balancer ({{ $labels.vault_node }}) fail."
+          description: "Next: Check that the load balancer runs, and that its health checks pass. Its TLS and PROXY protocol settings must match the nodes' listeners. The nodes need no restart. Do not open an address that was closed on purpose, as after an emergency seal."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultBackupBroken
         expr: |
@@ -482,7 +482,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: "{{ $labels.vault_node }} of {{ $labels.vault_cluster }} lacks the current encryption key: it cannot read new data, and fails requests."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='missing-key'}` $labels.vault_cluster $labels.vault_node | query }}The usual cause is a rotation of the keyring that was interrupted, or that happened while {{ $labels.vault_node }} was unavailable. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Restart {{ $labels.vault_node }} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when the quorum looks at risk: one node at a time, and never the leader. The usual cause is a rotation of the keyring that was interrupted, or that happened while {{ $labels.vault_node }} was unavailable.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='missing-key'}` $labels.vault_cluster $labels.vault_node | query }}Do not restart the leader. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Restart {{ $labels.vault_node }} with its data and unseal it, so that it loads the whole keyring. If all other nodes are unsealed, do this even if the quorum looks at risk. Restart one standby at a time. Do not restart the leader.{{ end }} No removal from raft now: {{ $labels.vault_node }} runs and has its data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultVersionsDiffer
         expr: |

@@ -5,7 +5,8 @@ steps:
     when: kind == "inspect"
     remedy: { kind: unseal }
     manual:
-      - "sealwatch cannot ask the nodes. Check each on its own host: start it if it is stopped, and unseal it if it is sealed."
+      - { when: next.subject == "problem", say: "${next.advice}" }
+      - else: "sealwatch cannot ask the nodes. Check each on its own host: start it if it is stopped, and unseal it if it is sealed."
       - &scale_up
         when: may_lack_pod && next.replicas > 0
         say: "If the StatefulSet has fewer than ${next.replicas} replicas: `${scaleCommand(next.replicas)}`"

@@ -200,7 +200,7 @@ function stepAction(evaluation: Evaluation, step: CurrentStep, prohibitions: rea
     ...(following !== undefined && { following }),
     nodes,
     problem: step.problem ?? null,
-    title: title.endsWith("?") ? title : `${title}.`,
+    title: opensWithRemedy(step) ? "" : title.endsWith("?") ? title : `${title}.`,
     advice: [
       step.sealChange,
       step.versionCheck,
@@ -217,6 +217,12 @@ function stepAction(evaluation: Evaluation, step: CurrentStep, prohibitions: rea
     run: null,
     runbook: own && own.id !== "diagnose" ? own : { id: RECOVERY_RUNBOOK, inputs: { cluster } },
   };
+}
+
+/** The title of a fix only says to check the node, which would hide that the remedy is known. */
+function opensWithRemedy({ kind, subject, problem }: CurrentStep): boolean {
+  const { helps = "", orders: [first] = [] } = PROBLEMS.find(({ name }) => name === problem) ?? {};
+  return kind === "fix" && subject === "health" && first !== undefined && helps.startsWith(first.text);
 }
 
 const KEEPS_DATA: ReadonlySet<StepKind> = new Set(["start", "unseal", "restart", "migrate", "update"]);
@@ -247,7 +253,7 @@ function warningOf(step: CurrentStep, prohibitions: readonly Prohibition[]): str
  * nowhere else.
  */
 function noteOf({ nodes, site, consequences }: Evaluation, step: CurrentStep): string {
-  if (fixesCause(step)) return "";
+  if (fixesCause(step) || (step.kind === "inspect" && step.subject === "problem")) return "";
   const hidden = consequences.find(({ name, node }) => name === step.problem && node === step.nodes[0]);
   if (hidden !== undefined) return hidden.says;
   if (step.kind !== "start") return WORDING[step.kind].note ?? "";

@@ -3,6 +3,7 @@ import type { RunInCharge } from "../advice/recorded-run.ts";
 
 /** The problems that can appear while one node is stopped, started and unsealed, and leadership moves. */
 export const EXPLAINED_BY_RESTARTS: ReadonlySet<string> = new Set([
+  "address-down",
   "balancer-down",
   "cut-off-standby",
   "forwarding-fails",

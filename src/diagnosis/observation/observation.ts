@@ -45,6 +45,8 @@ export type NodeView = {
   /** The offset of the node's clock from ours; undefined if the node did not report its time. */
   readonly clockSkewSeconds: number | undefined;
   readonly refusals: readonly FailedRequest[];
+  /** Something accepts connections and drops them, as a load balancer does that has no backend. */
+  readonly isDropped?: true;
 } & (
   | { readonly contact: "answers"; readonly status: NodeStatus }
   | {
@@ -142,6 +144,7 @@ export function viewNode(probe: NodeProbe, membership: ClusterMembership): NodeV
   if (status !== undefined) return { ...base, contact: "answers", status };
   const why = refusals[0] ?? { reason: "unreachable", retryable: true, message: `${name} was not asked` };
   const failed = { ...base, contact: connectionFailureOf(probe), why };
+  if (failed.contact === "unreached" && listener?.connectMs !== undefined) return { ...failed, isDropped: true };
   if (why.reason !== "server-error") return failed;
   if (probe.leader?.raftAppliedIndex !== undefined) return { ...failed, followsRaft: true };
   return refusals.some(({ reason }) => reason === "sealed") ? { ...failed, sealedItself: true } : failed;

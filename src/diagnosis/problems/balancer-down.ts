@@ -1,11 +1,10 @@
 import { CLIENT_ADDRESS } from "../../lib/client-address.ts";
-import { whyOf, type Failure, type FailureReason } from "../../lib/failure.ts";
+import type { FailureReason } from "../../lib/failure.ts";
+import { describeFailure, isGatewayError, KEEP_CLOSED } from "../observation/address-failure.ts";
 import { hasConfirmedLeader } from "../observation/leader-status.ts";
 import { isUnsealed } from "../observation/node-state.ts";
 import { isLocalFailure, reportedClusterId, type NodeView } from "../observation/observation.ts";
 import { defineProblem, type ClusterState, type Finding } from "../evaluation/problem.ts";
-
-const KEEP_CLOSED = "Do not open an address that was closed on purpose, as after an emergency seal.";
 
 /** A client that retries gets past these, and they say nothing about the address. */
 const PASSING: ReadonlySet<FailureReason> = new Set(["rate-limited", "aborted"]);
@@ -15,12 +14,12 @@ const BROKEN: ReadonlySet<FailureReason> = new Set(["unreachable", "timeout", "s
 
 const SOME_FAIL = {
   isPartial: true,
-  says: "Some requests to the address {node} of {cluster} fail, although its nodes answer.",
+  says: "Some requests to the load balancer of {cluster} ({node}) fail, although its nodes answer.",
 } as const;
 
 const REFUSES_US = {
   isPartial: true,
-  says: "The address {node} of {cluster} refuses sealwatch: it is not known whether clients get through.",
+  says: "The load balancer of {cluster} ({node}) refuses sealwatch: it is not known whether clients get through.",
   helps:
     "Run `vault status` against that address on a client's host. If that fails too, check the load balancer's certificate and access rules. Otherwise let sealwatch in there, or set `clients.tls`. The nodes need no restart.",
 } as const;
@@ -30,8 +29,8 @@ export const balancerDown = defineProblem({
   name: "balancer-down",
   severity: "critical",
   traits: { impact: "outage", recovery: "last", affectsRequests: true },
-  says: "{cluster} has a leader, but requests to its address {node} fail.",
-  helps: `Check the load balancer: that it runs, its health check, and that it speaks to the nodes as their listeners expect (TLS, PROXY protocol). The nodes need no restart. ${KEEP_CLOSED}`,
+  says: "{cluster} has a leader, but requests to its load balancer ({node}) fail.",
+  helps: `Check that the load balancer runs, and that its health checks pass. Its TLS and PROXY protocol settings must match the nodes' listeners. The nodes need no restart. ${KEEP_CLOSED}`,
   runbook: "diagnose",
   alert: "VaultBalancerDown",
   settlesMs: 60_000,
@@ -49,8 +48,14 @@ function isReopening({ last }: ClusterState): boolean {
 }
 
 /** Without a leader every address fails, and another problem says why. */
-function addressesOf({ last, leaderStatus }: ClusterState): readonly NodeView[] {
-  return hasConfirmedLeader(leaderStatus) ? (last.balancers?.value ?? []) : [];
+function addressesOf({ last, leaderStatus, nodes }: ClusterState): readonly NodeView[] {
+  if (!hasConfirmedLeader(leaderStatus)) return [];
+  return [...(last.balancers?.value ?? []), ...(nodes.length === 1 ? nodes.filter(passesOnlyHealthChecks) : [])];
+}
+
+/** This shows a load balancer even if its address is the only one that sealwatch has. */
+function passesOnlyHealthChecks({ status, refusals }: NodeView): boolean {
+  return status?.health !== undefined && refusals.filter(isGatewayError).length === 2;
 }
 
 function wasAsked(view: NodeView): boolean {
@@ -75,7 +80,10 @@ function faultOf(view: NodeView, nodes: readonly NodeView[]): Finding | undefine
     const mayBeOnlyUs = view.refusals.every(
       ({ reason, obstacle }) => reason === "denied" || obstacle === "certificate-authority",
     );
-    return { ...(mayBeOnlyUs && REFUSES_US), detail: describe(view, view.why) };
+    return {
+      ...(mayBeOnlyUs && REFUSES_US),
+      detail: describeFailure(view, view.refusals.find(isGatewayError) ?? view.why),
+    };
   }
   const ours = nodes.flatMap(({ membership, status }) =>
     membership === "ours" && status !== undefined ? [reportedClusterId(status)] : [],
@@ -96,13 +104,7 @@ function faultOf(view: NodeView, nodes: readonly NodeView[]): Finding | undefine
 function failedRequestsOf(view: NodeView, nodes: readonly NodeView[]): Finding | undefined {
   const failed = view.refusals.filter(({ reason, obstacle }) => BROKEN.has(reason) && obstacle !== "own-side");
   const [first] = failed;
-  if (first === undefined || nodes.some(({ refusals }) => refusals.length > 0)) return undefined;
+  if (first === undefined || nodes.some((node) => node !== view && node.refusals.length > 0)) return undefined;
   const passesOnlyHealth = failed.filter(({ path }) => path !== "sys/health").length === 2;
-  return { ...(!passesOnlyHealth && SOME_FAIL), detail: describe(view, first) };
-}
-
-/** Leaves out the error's own advice, which is meant for a node. */
-function describe({ address }: NodeView, failure: Failure): string {
-  const cause = whyOf(failure);
-  return cause.includes(address) ? cause : `${address}: ${cause}`;
+  return { ...(!passesOnlyHealth && SOME_FAIL), detail: describeFailure(view, first) };
 }

@@ -1,4 +1,5 @@
 import type { Problem } from "../evaluation/problem.ts";
+import { addressDown } from "./address-down.ts";
 import { auditDeviceBlocks } from "./audit-device-blocks.ts";
 import { auditDeviceFails } from "./audit-device-fails.ts";
 import { auditDeviceLeftOut } from "./audit-device-left-out.ts";
@@ -115,6 +116,7 @@ import { waitingPods } from "./waiting-pods.ts";
 
 /** Every problem; a test compares this list with the folder. */
 export const PROBLEMS: readonly Problem[] = [
+  addressDown,
   auditDeviceBlocks,
   auditDeviceFails,
   auditDeviceLeftOut,

@@ -17,9 +17,9 @@ export const missingKey = defineProblem({
   helps: [
     {
       orders: "restart",
-      text: "Restart {node} with its data and unseal it: it then loads the whole keyring. A node without the key still votes, so if all other nodes run unsealed, do this even when the quorum looks at risk: one node at a time, and never the leader.",
+      text: "Restart {node} with its data and unseal it, so that it loads the whole keyring. If all other nodes are unsealed, do this even if the quorum looks at risk. Restart one standby at a time.",
     },
-    "The usual cause is a rotation of the keyring that was interrupted, or that happened while {node} was unavailable.",
+    "Do not restart the leader.",
   ],
   forbids: { remove: "{node} runs and has its data" },
   explains: [
@@ -46,7 +46,7 @@ export const missingKey = defineProblem({
       const term = refusals.map(({ message }) => termIn(message)).find(Boolean) ?? (fault && termOf(fault));
       return membership === "stranger" || term === undefined
         ? []
-        : [{ node: name, detail: `it has no key of term ${term}` }];
+        : [{ node: name, detail: `the key of term ${term} is missing` }];
     }),
 });
 

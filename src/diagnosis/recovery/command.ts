@@ -25,6 +25,7 @@ const WITH_INSTALL: Partial<Record<NodeCommand, NodeCommand>> = {
 export function commandOf(evaluation: Evaluation, step: DescribedStep): StepCommand {
   const namespace = evaluation.site?.placement?.kubernetes?.namespace;
   const kind = orderedKind(step);
+  if (kind === "inspect" && step.subject === "problem") return NONE;
   if (namespace === undefined) return namedCommand(evaluation, step, WORDING[kind].command?.hosts, step.nodes);
   const image = REPLACES_POD.has(kind) ? imageCommand(evaluation, step.nodes) : "";
   if (image !== "") return { where: "First give the StatefulSet the newer image:", command: image };

@@ -139,7 +139,8 @@ function endAtLeader({ intent, leader, history }: RecoveryContext): RecoveryStep
   return intent.goal === "leader" && leader !== undefined && history.needsSnapshot !== true ? DONE : undefined;
 }
 
-function inspectHiddenNodes({ hidesNodes, leader, nodes }: RecoveryContext): RecoveryStep | undefined {
+function inspectHiddenNodes({ hidesNodes, addressProblem, leader, nodes }: RecoveryContext): RecoveryStep | undefined {
+  if (addressProblem !== undefined) return { kind: "inspect", nodes: [], subject: "problem", problem: addressProblem };
   const isBlind = hidesNodes
     ? nodes.every(({ isConfigured, state }) => !isConfigured || state !== "sealed")
     : nodes.length === 0;

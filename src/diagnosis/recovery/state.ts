@@ -9,6 +9,7 @@ import { withoutRole } from "../observation/node-state.ts";
 import { isLocalFailure, type NodeView } from "../observation/observation.ts";
 import { objectToOldData } from "../guards/old-data.ts";
 import type { ProblemTraits } from "../evaluation/problem-traits.ts";
+import { addressDown } from "../problems/address-down.ts";
 import { balancerDown } from "../problems/balancer-down.ts";
 import { failingTakeovers } from "../problems/failing-takeovers.ts";
 import { hangingTakeover } from "../problems/hanging-takeover.ts";
@@ -86,6 +87,8 @@ export type RecoveryState = {
   readonly membership: "current" | "remembered" | "assumed";
   /** The only address is a load balancer's. */
   readonly hidesNodes: boolean;
+  /** The problem of the only address, if that address fails and may be a load balancer's. */
+  readonly addressProblem?: string | undefined;
   readonly nodes: readonly RecoveryNode[];
   readonly problems: readonly {
     readonly name: string;
@@ -110,6 +113,7 @@ export function recoveryStateOf(evaluation: Evaluation): RecoveryState {
     leader,
     membership: topology.isAssumed ? "assumed" : isCurrent ? "current" : "remembered",
     hidesNodes: topology.entry?.hidesNodes === true,
+    addressProblem: addressProblemOf(evaluation),
     nodes: nodeNames(evaluation).map((name) => toRecoveryNode(evaluation, name, leader)),
     problems: withoutBalancerLag(evaluation).flatMap(({ name, node, traits: { recovery } = {}, isWithheld, since }) => {
       if (recovery === undefined || hangs(evaluation, node ?? "")) return [];
@@ -122,6 +126,11 @@ export function recoveryStateOf(evaluation: Evaluation): RecoveryState {
     }),
     seals: sealsInForce(operations).map(({ node, reopening }) => ({ node, isReopening: reopening !== undefined })),
   };
+}
+
+function addressProblemOf({ problems, nodes, layout, topology: { entry } }: Evaluation): string | undefined {
+  const mayHideNodes = entry?.hidesNodes ?? (nodes.length === 1 && layout?.survey === undefined);
+  return mayHideNodes ? problems.find(({ name }) => name === addressDown.name)?.name : undefined;
 }
 
 /** An upgrade moves the leadership, and a load balancer needs a moment to follow. */

@@ -57,6 +57,7 @@ export const WORDING: Readonly<Record<StepKind, Wording>> = {
 export function titleOf({ kind, nodes, subject, following }: RecoveryStep, cluster: string): string {
   const names = nodes.join(", ");
   const verb = (plural: string): string => (nodes.length === 1 ? `${plural}s` : plural);
+  if (kind === "inspect" && subject === "problem") return "Find out whether the nodes or the load balancer fail";
   switch (subject) {
     case "kms":
       return "Wait for the active node's KMS test";

@@ -2,6 +2,8 @@ import { expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/facts/fact.ts";
 import type { Facts } from "../../../src/diagnosis/facts/index.ts";
 import { standbyReads } from "../../../src/diagnosis/facts/standby-reads.ts";
+import { isUp } from "../../../src/lib/node-up.ts";
+import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import { fakeClusterOf, fakeNode } from "../../vault/fake-node.ts";
 import { buildClusterState, evaluateSketch, NOW, type Sketch } from "../cluster-state.ts";
@@ -95,6 +97,27 @@ it("reads a standby as soon as it is back", async () => {
   await poll(5000, { answers });
 
   expect(await poll(5000, { answers })).toEqual(["missing-key vault-2"]);
+});
+
+it("does not vouch for a standby that it could not read", async () => {
+  const { state, poll } = start();
+  const coversAll = () => state.value && standbyReads.covers?.(state.value, buildClusterState());
+
+  await poll(0, { nodes: { "vault-2": "silent" } });
+  expect(coversAll()).toBe(false);
+  await poll(5000);
+  expect(coversAll()).toBe(true);
+});
+
+it("shows a failing standby as not up, and leads with its remedy", () => {
+  const fault = { node: "vault-2", leaderIndex: 1, count: 2, isConfirmed: true, missingTerm: 2 };
+  const before = { at: NOW, last: {}, since: { "missing-key vault-2": NOW - 120_000 } };
+  const facts = { standbyReads: { faults: [fault], readAt: NOW, roles: "" } };
+
+  const { nodes, next } = buildStatusView(evaluateSketch({ facts }, { before }));
+
+  expect(nodes.map(isUp)).toEqual([true, true, false]);
+  expect(next).toMatchObject({ step: "fix", problem: "missing-key", title: "" });
 });
 
 it.each([2, 3, 5, 7])("costs a healthy cluster of %i nodes less than a fifth of a request in 15 s", async (size) => {

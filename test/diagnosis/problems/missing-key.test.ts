@@ -13,7 +13,7 @@ const WITHOUT_KEY = refusing("GET sys/leader: 500: no decryption key available f
 it("is reported when a standby cannot decrypt who leads, and not for another error", () => {
   const nodes = { "vault-1": refusing("GET sys/leader: 500: internal error"), "vault-2": WITHOUT_KEY };
 
-  expect(found(missingKey, { nodes })).toEqual([["vault-2", "it has no key of term 23"]]);
+  expect(found(missingKey, { nodes })).toEqual([["vault-2", expect.stringContaining("23")]]);
 });
 
 it("is reported in place of cut-off-standby", () => {

@@ -130,7 +130,8 @@ const hidden: Row["play"] = async (deployment, subject) => {
   await deployment.seal("vault-2");
   expect(await expectProblems(watching, "quorum-at-risk", "unheard-member")).not.toContain("lost-member");
   await deployment.stop("vault-0");
-  const outage = expect.arrayContaining(["unseen-leader"]);
+  // The load balancer may drop the last standby too, once that has lost its leader.
+  const outage = expect.arrayContaining([expect.stringMatching(/^(?:unseen-leader|address-down lb)$/u)]);
   await eventually("an outage", async () =>
     expect(await watching.poll()).toMatchObject({ code: 1, server: outage, status: outage }),
   );

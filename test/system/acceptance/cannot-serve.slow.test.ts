@@ -17,7 +17,7 @@ import { describeOnBoth, describeWith } from "../../support/real.ts";
 import { startRelay } from "../../support/relay.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { restart } from "../outages/operator.ts";
+import { editConfig, restart, rollOut } from "../outages/operator.ts";
 import { fillAuditLogs, missRotation } from "../outages/standby-faults.ts";
 import { createAccount } from "../runbooks/drills/from-init.ts";
 import { standbysOf } from "../runbooks/drills/inspect.ts";
@@ -139,6 +139,61 @@ describeOnBoth(["vault", "openbao", "haproxy", "openssl"], "a cluster behind a l
     await untilHealthy(sealwatch);
   });
 
+  it("is Down without a culprit while that address fails and hides the nodes", async () => {
+    await using cluster = await openBaoForTest({ product, nodes: 3 });
+    await using haproxy = await startHaproxy(cluster.nodes, product === "vault" ? "active-only" : "round-robin");
+    const advertiseBalancer = (text: string) => text.replace(/api_addr = .*/u, `api_addr = "${haproxy.address}"`);
+    await rollOut(cluster, async (node) => await editConfig(node, advertiseBalancer));
+    await haproxy.restart();
+    await using sealwatch = await init(cluster, haproxy.address);
+    await sealwatch.setUp();
+    await using server = await serveProcess(sealwatch.file, {});
+    const problems = async () => {
+      const page = await server.get("/metrics");
+      return page.match(/(?<=^sealwatch_problem\{.*problem=")[^"]+(?=.*"critical")/gmu) ?? [];
+    };
+    const untilQuiet = async () =>
+      await waitFor("no problem", async () => (await problems()).length === 0 || undefined);
+    await untilQuiet();
+    const certificate = await bundleCertificate(cluster);
+    const withRule = (rule: string) => async () => await haproxy.restart(inHttpMode(rule, certificate));
+    const unconfigured = async () => {
+      const { code, out } = await call(["status", "--json"], {
+        VAULT_ADDR: haproxy.address,
+        VAULT_CACERT: cluster.caFile,
+      });
+      return { code, ...(JSON.parse(out) as StatusReport[])[0] };
+    };
+    const down = {
+      code: 1,
+      condition: "Down",
+      problems: [{ problem: "address-down" }],
+      next: { step: "inspect", problem: "address-down", command: "" },
+    };
+    const outages = {
+      "PROXY headers that the listeners do not expect": async () => await haproxy.restart(sendProxy),
+      "no backend": async () => await haproxy.restart((config) => config.replaceAll(/^ server .*/gmu, "$& disabled")),
+      "its own 503": withRule("http-request return status 503"),
+    };
+
+    for (const [outage, provoke] of Object.entries(outages)) {
+      await provoke();
+      expect({ outage, ...(await sealwatch.status()) }).toMatchObject({ outage, ...down });
+      expect({ outage, ...(await unconfigured()) }).toMatchObject({ outage, ...down });
+      expect([outage, await problems()]).toEqual([outage, ["address-down"]]);
+    }
+    haproxy.freeze();
+    expect(await sealwatch.status()).toMatchObject(down);
+    await haproxy.stop();
+    expect(await sealwatch.status()).toMatchObject(down);
+    await withRule("http-request return status 502 unless { path /v1/sys/health }")();
+    expect(await sealwatch.status()).toMatchObject({ code: 1, condition: "Down" });
+    await withRule("http-request deny")();
+    expect(await sealwatch.status()).toMatchObject({ code: 1, condition: "Unknown" });
+    await haproxy.restart();
+    await untilQuiet();
+  });
+
   it("does not mistake one node's other name, or a tunnel to a standby, for the clients' address", async () => {
     await using cluster = await openBaoForTest({ product, nodes: 3 });
     const [leader, [standby]] = [await cluster.activeNode(), await standbysOf(cluster)];
@@ -170,6 +225,12 @@ describeWith(["openbao", "openssl"], "an OpenBao standby whose status endpoints 
       await server.get("/metrics");
       const found = server.until("/metrics", series("missing-key", standby.name));
       await Promise.all([missRotation(cluster, standby), found]);
+      // A script does not log in, so it depends on what the server stores.
+      await waitFor("the server's finding in a script", async () => {
+        await server.get("/metrics");
+        const { code, serves, critical = [] } = await sealwatch.status();
+        return (code === 1 && serves === false && critical.includes(`missing-key ${standby.name}`)) || undefined;
+      });
     } finally {
       await server[Symbol.asyncDispose]();
     }
