@@ -1,6 +1,8 @@
 import { expect, it } from "@jest/globals";
 import type { OpenBaoCluster } from "../../../../src/demo/openbao/openbao.ts";
+import { startHaproxy } from "../../../support/haproxy.ts";
 import { describeOnBoth } from "../../../support/real.ts";
+import { reconfigure } from "../../deployments/real.ts";
 import { autoUnsealOf, startKms } from "./auto-unsealed.ts";
 import {
   answeredBy,
@@ -100,6 +102,40 @@ describeOnBoth(["vault", "openbao", "openssl"], "reopen-after-seal on real clust
       });
     },
     PATIENCE_MS,
+  );
+});
+
+describeOnBoth(["vault", "openbao", "haproxy", "openssl"], "reopen-after-seal behind a load balancer", (product) => {
+  it(
+    "does not end as resolved until the clients' address works again",
+    async () => {
+      await using fixture = await startDrill({ product, nodes: 1 });
+      await using haproxy = await startHaproxy(fixture.cluster.nodes, "active-only");
+      await reconfigure(fixture, { clients: { address: haproxy.address } });
+      await fixture.cluster.nodes[0]?.seal();
+      await haproxy.stop();
+      const reopen = async (letIn: () => Promise<void>) => {
+        const { ended } = await runDrill(
+          fixture,
+          { command: "runbook reopen-after-seal prod" },
+          {
+            ...OPENED,
+            storage: answeredBy("alice", "no"),
+            which_list: answeredBy("alice", "none"),
+            prefix: answeredBy("alice", "none"),
+            let_in: async (moment) => {
+              await letIn();
+              await doneBy("alice")(moment);
+            },
+          },
+        );
+        return ended.run;
+      };
+
+      expect(await reopen(async () => {})).toMatchObject({ status: "finished", result: "stopped" });
+      expect(await reopen(async () => await haproxy.restart())).toMatchObject({ result: "resolved" });
+    },
+    2 * PATIENCE_MS,
   );
 });
 
