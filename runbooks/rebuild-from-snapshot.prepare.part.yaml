@@ -32,6 +32,10 @@ steps:
     title: Tell sealwatch the cluster ID
     when: '!steps.known.known || !(snapshot.cluster_id in ["", steps.known.cluster_id])'
     manual:
+      - when: steps.known.known
+        warning: >-
+          *The snapshot has another cluster ID than ${inputs.cluster} last had.* The restore brings back that other
+          cluster, with its secrets and keys. Abort unless that is the cluster that you want.
       - when: snapshot.cluster_id != ""
         say: "First set `clusterId: ${snapshot.cluster_id}` for the cluster in sealwatch's configuration."
       - else: >-
@@ -47,7 +51,11 @@ steps:
       check: vault.identity
       until: result.known && snapshot.cluster_id in ["", result.cluster_id]
       every: 2s
-      progress: [{ when: result.known, say: "The ID is ${result.cluster_id}." }, { else: The ID is not set yet. }]
+      progress:
+        [
+          { when: result.known, say: "sealwatch expects the ID ${result.cluster_id}." },
+          { else: The ID is not set yet. },
+        ]
   - id: needs
     title: Collect what the snapshot needs
     manual:

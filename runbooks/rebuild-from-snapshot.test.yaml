@@ -12,8 +12,9 @@ tests:
       - &initialised { when: throw_away, after: 1s, do: [{ initialize: vault-0 }] }
       - &restored { when: restore, after: 1s, do: [{ restore: vault-0 }] }
       - &halted { when: halt, do: [{ stop: vault-0 }] }
-      - { when: reopen, after: 1s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
-      - when: join
+      - &reopened { when: reopen, after: 1s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
+      - &joined
+        when: join
         after: 1s
         do: [{ empty: [vault-1, vault-2] }, { join: [vault-1, vault-2] }, { unseal: [vault-1, vault-2] }]
       - { when: backup, is: gate, do: [{ lead: vault-1 }] }
@@ -81,6 +82,58 @@ tests:
         - "*sealwatch could not read with its token.*"
         - Not every node is known to be a healthy voter.
         - No new snapshot was taken.
+
+  - name: the snapshot has another cluster ID than the known one, and the restore waits until sealwatch has that ID
+    cluster: &former { snapshots: *held, snapshotClusterId: former-id }
+    changes:
+      - *lost
+      - { when: pin, after: 10s, do: [{ clusterId: mistyped-id }] }
+      - { when: pin, after: 20s, do: [{ clusterId: former-id }] }
+      - *started
+      - *initialised
+      - *restored
+      - *halted
+      - *reopened
+      - *joined
+    people:
+      - *gone
+      - { at: needs, confirm: true }
+      - *accepted
+      - { at: fetch, confirm: true }
+      - { at: data, confirm: true }
+      - { at: old_disks, confirm: true }
+      - { at: rekey, confirm: true }
+      - { at: backup, approve: true }
+    expect:
+      reaches: [pin, needs]
+      neverReaches: [repin]
+      gates: &agreed [{ step: backup, outcome: agreed }]
+      calls: &saved [vault.snapshot-save on vault-0]
+      outcome: resolved
+      says: [The snapshot has another cluster ID, "`clusterId: former-id`", "It has the old cluster ID, former-id."]
+
+  - name: the other cluster ID is not set before the restore, so the run asks for it again afterwards
+    cluster: *former
+    changes:
+      - *lost
+      - *started
+      - *initialised
+      - *restored
+      - *halted
+      - *reopened
+      - { when: repin, after: 1s, do: [{ clusterId: former-id }] }
+      - *joined
+    people:
+      - *gone
+      - { at: pin, skip: later }
+      - { at: needs, confirm: true }
+      - *accepted
+      - { at: fetch, confirm: true }
+      - { at: data, confirm: true }
+      - { at: old_disks, confirm: true }
+      - { at: rekey, confirm: true }
+      - { at: backup, approve: true }
+    expect: { reaches: [pin, same, repin], gates: *agreed, calls: *saved, outcome: resolved }
 
   - name: the snapshot of another cluster was restored, which its id shows
     cluster: { snapshots: *held }

@@ -13,8 +13,6 @@ steps:
       yes:
         - { when: old_id != "", say: "It has the old cluster ID, ${old_id}." }
         - else: sealwatch cannot tell whether ${result.cluster_id} is the old cluster ID.
-        - when: known_id == ""
-          say: "Set `clusterId: ${result.cluster_id}` in sealwatch's configuration now, and reload sealwatch."
       no:
         - { when: result.cluster_id == "", say: It does not report a cluster ID. }
         - else: It has the ID ${result.cluster_id} and raft index ${result.index}. The snapshot ends at ${snapshot.index}.
@@ -29,6 +27,26 @@ steps:
             *This is not the cluster that `${snapshot.key}` should bring back.* No snapshot was restored, or the wrong
             one. Keep applications blocked. Once `${inputs.node}` is stopped, start this runbook again.
           offer: self
+  - { id: recognized, title: "Does sealwatch know this cluster ID?", check: vault.identity, onFailure: continue }
+  - id: repin
+    title: Tell sealwatch the restored cluster's ID
+    when: has(steps.recognized) && steps.recognized.cluster_id != steps.same.cluster_id
+    manual:
+      - sealwatch expects another cluster ID, so it can neither check the restored cluster nor take its snapshots.
+      - "Set `clusterId: ${steps.same.cluster_id}` for ${inputs.cluster} in sealwatch's configuration. Then reload sealwatch."
+    textFirst: true
+    commands: [systemctl reload sealwatch]
+    labels: { skip: Continue without the ID }
+    ifSkipped: sealwatch then treats the restored nodes as another cluster, and this run cannot take the new snapshot.
+    watch:
+      check: vault.identity
+      until: result.cluster_id == steps.same.cluster_id
+      every: 2s
+      progress:
+        [
+          { when: result.known, say: "sealwatch expects the ID ${result.cluster_id}." },
+          { else: The ID is not set yet. },
+        ]
   # The first step that sends a token. Vault answers this request only after an audit device has logged it.
   - id: audit
     title: Can it write its audit log?

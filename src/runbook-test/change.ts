@@ -112,6 +112,7 @@ export const Change = z
     ownToken: OwnTokenSetting.optional().describe(
       "sealwatch's own token from now on; what is left out stays as it is.",
     ),
+    clusterId: z.string().min(1).optional().describe("sealwatch is reloaded with this `clusterId` for the cluster."),
     rootToken: z
       .enum(ROOT_TOKEN_STEPS)
       .optional()

@@ -92,6 +92,9 @@ export const ClusterSetting = z.strictObject({
     .array(NonEmptyText)
     .optional()
     .describe("Newer files beside `snapshots` that `backup.last-good` passes over; default: none."),
+  snapshotClusterId: NonEmptyText.optional().describe(
+    "The cluster ID in the metadata of `snapshots`, which `restore` brings back; without it they have no metadata.",
+  ),
   backup: Duration.optional().describe("How old the newest backup is; without it none is known."),
   kmsKey: KeySetting.optional().describe("A key of `kmsKeys`, named unseal; without it none is configured."),
   kubernetes: KubernetesSetting.optional().describe(

@@ -34,6 +34,8 @@ export type ExtraFaults = {
   drillLacks?: string;
   ownToken?: OwnTokenSetting;
   otherRun?: Change["otherRun"];
+  configuredId?: string;
+  readonly snapshotClusterId: string | undefined;
 };
 
 export async function applyChange(simulation: Simulation, change: Change, extra: ExtraFaults): Promise<void> {
@@ -56,6 +58,7 @@ function changeTokens(simulation: Simulation, change: Change, extra: ExtraFaults
   const { access } = simulation;
   if (change.rootToken !== undefined) takeRootTokenStep(simulation.state, access, change.rootToken);
   if (change.otherRun !== undefined) extra.otherRun = change.otherRun;
+  if (change.clusterId !== undefined) extra.configuredId = change.clusterId;
   if (change.ownToken !== undefined) changeOwnToken(simulation, change.ownToken, extra);
   if (change.deny !== undefined) access.grant(TOKENS[change.deny], []);
 }
@@ -163,7 +166,8 @@ async function changeNode(simulation: Simulation, { what, name, extra }: NodeCha
       extra.lagging.set(name, node.appliedIndex);
       return commit(state, LAG);
     case "restore":
-      return controls.restore(name, "own");
+      controls.restore(name, "own");
+      return void (state.clusterId = extra.snapshotClusterId ?? state.clusterId);
     case "restoreOther":
       return controls.restore(name, "other");
     case "catchUp":

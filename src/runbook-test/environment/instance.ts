@@ -83,6 +83,9 @@ function connectCluster(
     {
       name,
       product: "auto",
+      get clusterId() {
+        return environment.cluster.configuredId();
+      },
       nodes: environment.cluster.nodes.map((node) => ({ ...node })),
       tls: {},
       kubernetes: setting.kubernetes,

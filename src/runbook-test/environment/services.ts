@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import type { FindLastGood, PrometheusApi, RevocationList, Series } from "../../actions/services.ts";
 import { readSnapshot, type VerifiedSnapshot } from "../../backup/read-snapshot.ts";
+import { metadataOf } from "../../backup/snapshot-metadata.ts";
 import type { SnapshotStore } from "../../backup/snapshot-target.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
@@ -61,13 +62,15 @@ export function simulatedLastGood(
   snapshotStore: SnapshotStore,
   at: Timestamp | undefined,
 ): FindLastGood {
-  const { snapshots = [], damagedSnapshots = [] } = setting;
+  const { snapshots = [], damagedSnapshots = [], snapshotClusterId: clusterId } = setting;
   const destination = "nightly";
-  return async (_, { name, signal }) => {
+  return async (cluster, { name, signal }) => {
     const key = name ?? snapshots.at(-1) ?? "";
     const read = await snapshotStore.find(key, { signal });
+    const metadata =
+      read && clusterId !== undefined ? metadataOf(read, { cluster, clusterId, takenAt: at ?? 0 }) : undefined;
     return {
-      found: read && { destination, where: snapshotStore.where, key, at, read, metadata: undefined },
+      found: read && { destination, where: snapshotStore.where, key, at, read, metadata },
       passedOver: damagedSnapshots
         .filter((each) => name === undefined || each === name)
         .map((each) => `${destination}: ${each} is damaged: its gzip is broken`),

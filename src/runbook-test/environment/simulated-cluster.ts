@@ -46,6 +46,7 @@ export type InProcessCluster = {
   readonly drillLacks: () => readonly string[];
   readonly ownToken: () => OwnTokenSetting;
   readonly otherRun: () => ExtraFaults["otherRun"];
+  readonly configuredId: () => string | undefined;
   readonly now: () => FinalClusterState;
   /** The actual state, whatever the nodes report. `now` brings it up to date. */
   readonly state: Simulation["state"];
@@ -64,6 +65,7 @@ export function createInProcessCluster(setting: ClusterSetting, clock: Clock): I
     audit: createSimulatedAudit(),
     errors: new Map(),
     kmsKey: setting.kmsKey,
+    snapshotClusterId: setting.snapshotClusterId,
   };
   const kubernetes = setting.kubernetes && createTestKubernetes(setting.kubernetes, simulation);
   const present = (): void => {
@@ -102,6 +104,7 @@ export function createInProcessCluster(setting: ClusterSetting, clock: Clock): I
     drillLacks: () => (extra.drillLacks === undefined ? [] : [extra.drillLacks]),
     ownToken: () => extra.ownToken ?? {},
     otherRun: () => extra.otherRun,
+    configuredId: () => extra.configuredId,
     permit: simulation.access.grant,
     now: () => {
       present();
