@@ -253,8 +253,8 @@ groups:
           severity: critical
           runbook: diagnose
         annotations:
-          summary: "Nodes with old data took over {{ $labels.vault_cluster }}: the writes since its recovery are lost to clients, and {{ $labels.vault_node }} may hold the only copy."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='data-rolled-back'}` $labels.vault_cluster $labels.vault_node | query }}Copy the data directory of {{ $labels.vault_node }}, and wake the cluster's owner. The usual next step is not safe now: `sealwatch status` says why.{{ else }}First stop {{ $labels.vault_node }}, before their leader overwrites it. Copy the data directory of {{ $labels.vault_node }}, and wake the cluster's owner. If the owner wants those writes instead of all since the takeover, stop the nodes with old data, and recover {{ $labels.vault_node }} without them, with `peers.json`.{{ end }} No removal from raft now: that gives up the lost writes, which only the cluster's owner may decide."
+          summary: "Nodes with old data took over {{ $labels.vault_cluster }}. Clients no longer see the writes that those nodes lack, and {{ $labels.vault_node }} may hold the only copy."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='data-rolled-back'}` $labels.vault_cluster $labels.vault_node | query }}Copy the data directory of {{ $labels.vault_node }}, and wake the cluster's owner. The usual next step is not safe now: `sealwatch status` says why.{{ else }}First stop {{ $labels.vault_node }}, before the new leader overwrites its data. Copy the data directory of {{ $labels.vault_node }}, and wake the cluster's owner. If the owner wants the lost writes back, stop the nodes with old data, and recover {{ $labels.vault_node }} with `peers.json`. That gives up every write since the takeover.{{ end }} No removal from raft now: that gives up the lost writes, which only the cluster's owner may decide."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultNodeHasOldData
         expr: |
@@ -268,7 +268,7 @@ groups:
           runbook: recover-cluster
         annotations:
           summary: "{{ $labels.vault_node }} has data from before {{ $labels.vault_cluster }} was restored. If it becomes active, the writes since the restore are lost."
-          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='old-data'}` $labels.vault_cluster $labels.vault_node | query }}Then start the runbook, which takes those nodes out of raft and lets them rejoin empty. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Stop every node that has old data now, even if {{ $labels.vault_cluster }} then has no quorum. Then start the runbook, which takes those nodes out of raft and lets them rejoin empty.{{ end }} No step-down now: {{ $labels.vault_node }} could become active with its old data."
+          description: "Next: {{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='old-data'}` $labels.vault_cluster $labels.vault_node | query }}The runbook recover-cluster then removes each such node from raft, and lets it rejoin empty. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Stop every node that has old data now, even if {{ $labels.vault_cluster }} then has no quorum. The runbook recover-cluster then removes each such node from raft, and lets it rejoin empty.{{ end }} No step-down now: {{ $labels.vault_node }} could become active with its old data."
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/recover-cluster?cluster={{ $labels.vault_cluster | urlquery }}"
       - alert: VaultDescriptorsLow
         expr: |

@@ -81,10 +81,10 @@ steps:
     manual:
       - One node that starts on its old disk can win an election, and overwrite the rebuilt cluster.
       - >-
-        1. Run this on every old disk that you can reach, now or when it turns up. OLD_RAFT_PATH is the raft directory
-        there. The command deletes nothing, and a node then starts empty on that disk.
+        1. Run the command below on every old disk that you can reach, now or when the disk turns up. OLD_RAFT_PATH is
+        the `path` of `storage "raft"` on that disk. The command deletes nothing, and a node then starts empty on that disk.
       - 2. Make sure that nothing can revert a node to an old VM snapshot, or reattach an old volume.
-      - warning: Do not run it on the restored data of `${inputs.node}`.
+      - warning: Do not run the command on the restored data of `${inputs.node}`.
     textFirst: true
     commands:
       - (cd OLD_RAFT_PATH && ls vault.db raft && flock -n vault.db mv vault.db raft "$(mktemp -d old-XXXXXX)")
@@ -134,10 +134,14 @@ steps:
     summary: With a Shamir seal, replace the key shares. The new shares cannot unseal an old disk.
     needs: shares
     manual:
-      - New key shares cannot unseal an old disk. Each person logs in first.
+      - New key shares cannot unseal an old disk. Everyone who takes part logs in to ${inputs.cluster} first.
       - 1. One person runs the first command.
-      - 2. ${steps.shares.threshold} key holders run the second with their current share. The last one gets the new shares, and hands them out.
-      - 3. ${steps.shares.threshold} key holders run the third with their new share. Only then do the new shares apply.
+      - >-
+        2. Then ${count(steps.shares.threshold, "key holder runs", "key holders run")} the second command, each with a current
+        share. The last key holder gets the new shares, and hands them out.
+      - >-
+        3. Then ${count(steps.shares.threshold, "key holder runs", "key holders run")} the third command, each with a new share.
+        The new shares apply only after that.
       - warning: "*Do not destroy the old shares:* older snapshots need them. Lock them away with those snapshots."
     textFirst: true
     secrets: true

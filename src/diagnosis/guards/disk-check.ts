@@ -45,14 +45,14 @@ export function diskCheckOf(evaluation: Evaluation, names: readonly string[]): D
   const when = timeOf(Math.max(...disks.map(({ replacedAfter }) => replacedAfter)), at);
   const lines = evaluation.isOnKubernetes === true ? [] : disks.map((disk) => checkCommand(disk, site));
   const path = site?.raftPath === undefined ? ' RAFT_PATH is `path` in `storage "raft"`.' : "";
-  const test =
+  const advice =
     lines.length === 0
-      ? `First check that nobody has restored or reattached a volume of ${nodes.join(", ")} since.`
-      : `First check that the command prints "same disk".${path}`;
+      ? `First check that nobody has restored or reattached a volume of ${nodes.join(", ")} since then. A node on such a volume must stay stopped: treat its data as lost.`
+      : `The command must print "same disk".${path} If it prints "OTHER DISK", stop that node, and treat its data as lost. If it prints "unknown", check that nobody has restored or reattached that disk.`;
   return {
     nodes,
-    reason: `The data of ${nodes.join(", ")} was replaced after ${when}. A disk or VM snapshot from before then can overwrite all newer writes.`,
-    advice: `${test} If a node may have such old data, keep it stopped, and treat its data as lost.`,
+    reason: `The data of ${nodes.join(", ")} was replaced after ${when}. A node that comes back on an older disk or VM snapshot can overwrite all newer writes.`,
+    advice,
     command: lines.join("\n"),
   };
 }

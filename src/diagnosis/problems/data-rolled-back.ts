@@ -13,14 +13,14 @@ export const dataRolledBack: Problem = defineProblem({
   name: "data-rolled-back",
   severity: "critical",
   traits: { recovery: "first" },
-  says: "Nodes with old data took over {cluster}: the writes since its recovery are lost to clients, and {node} may hold the only copy.",
+  says: "Nodes with old data took over {cluster}. Clients no longer see the writes that those nodes lack, and {node} may hold the only copy.",
   helps: [
-    { orders: "stop", text: "First stop {node}, before their leader overwrites it." },
+    { orders: "stop", text: "First stop {node}, before the new leader overwrites its data." },
     "Copy the data directory of {node}, and wake the cluster's owner.",
     {
       orders: "stop",
       at: "chosen-nodes",
-      text: "If the owner wants those writes instead of all since the takeover, stop the nodes with old data, and recover {node} without them, with `peers.json`.",
+      text: "If the owner wants the lost writes back, stop the nodes with old data, and recover {node} with `peers.json`. That gives up every write since the takeover.",
     },
   ],
   forbids: KEEP,

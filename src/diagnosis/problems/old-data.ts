@@ -17,7 +17,7 @@ export const oldData = defineProblem({
       at: "chosen-nodes",
       text: "Stop every node that has old data now, even if {cluster} then has no quorum.",
     },
-    "Then start the runbook, which takes those nodes out of raft and lets them rejoin empty.",
+    "The runbook recover-cluster then removes each such node from raft, and lets it rejoin empty.",
   ],
   forbids: { "step-down": "{node} could become active with its old data" },
   forbidsAt: "every-node",
