@@ -3,6 +3,7 @@ import type { BackupWatch } from "../backup/watch.ts";
 import { storedName } from "../config/environment.ts";
 import type { Config } from "../config/schema.ts";
 import { createDiagnosis, type Diagnosis } from "../diagnosis/diagnosis.ts";
+import { unreadRestarts } from "../diagnosis/observation/raft-disks.ts";
 import type { Evaluation } from "../diagnosis/evaluation/evaluation.ts";
 import { isNodeUnsealed } from "../diagnosis/facts/operations.ts";
 import type { FiringAlerts } from "../diagnosis/evaluation/firing.ts";
@@ -85,6 +86,7 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
       delivery: delivery.sourceOf(name),
       ...runsOf(storedName(config(), name), storeMs),
       records: options.records,
+      unreadRestarts: async (at) => unreadRestarts((await diagnosis.lastLayout(name)).raftHistory?.value, at),
       collectors: collectors ?? usedCollectors(config()),
       thresholds: config().thresholds,
     }));

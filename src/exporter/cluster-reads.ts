@@ -72,7 +72,8 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
     active,
     balancerProbes: once(async () => (await probeBalancers(options)).map(withCache)),
     native: once(async () => await (samplesOf?.(cluster.name) ?? nativeSamples(await active(), names, limits))),
-    slowNative: async (call) => await samplesWithin(await found(), names, call),
+    slowNative: async (call, node) =>
+      await samplesWithin(node === undefined ? await found() : cluster.node(node), names, call),
     nativeReusedFrom: async () => {
       if (cache === undefined) return undefined;
       const [node] = await Promise.all([active(), reads.native().catch(() => undefined)]);

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { defineFact } from "./fact.ts";
-import { readLeaderStart, START_METRICS, type LeaderStart } from "./leader-start.ts";
+import { defineFact, type FactReads } from "./fact.ts";
+import { readProcessStart, showsStart, START_METRICS, type ProcessStart } from "./process-start.ts";
 import { viewOf } from "../observation/leader-status.ts";
 import type { NativeSample } from "../observation/reads.ts";
 
@@ -23,7 +23,9 @@ export type Processes = {
   readonly byNode: Readonly<Record<string, Process>>;
   /** The oldest first. A restart shows when its node leads again. */
   readonly restarts: readonly Restart[];
-  readonly leaderStart?: LeaderStart | undefined;
+  /** These two are read only after a restore. A standby's start is read once, after the standby was down or sealed. */
+  readonly leaderStart?: ProcessStart | undefined;
+  readonly standbyStarts?: readonly ProcessStart[];
 };
 
 /** The names lack the prefix `process_`. Go's library reports all of them on Linux, and some on Windows. */
@@ -45,7 +47,7 @@ const NODE_RETENTION_MS = 86_400_000;
 
 export const processes = defineFact<Processes>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
-  native: [...NAMES, ...START_METRICS],
+  native: [...new Set([...NAMES, ...START_METRICS])],
   comparesCounters: true,
   read: async (reads, before) => {
     const { active, native, observation } = reads;
@@ -61,12 +63,34 @@ export const processes = defineFact<Processes>({
     const updated = updateProcesses(state, before?.value);
     const startedAt = (updated.byNode[leader]?.startedAt ?? NaN) - state.skewMs;
     if (Number.isNaN(startedAt)) return updated;
-    const known = before?.value.leaderStart;
-    const isKnown = known?.node === leader && Math.abs(known.startedAt - startedAt) < SAME_START_MS;
-    return { ...updated, leaderStart: isKnown ? known : await readLeaderStart(reads, startedAt) };
+    return {
+      ...updated,
+      ...(await readStarts(reads, { node: leader, startedAt, samples }, before?.value.leaderStart)),
+    };
   },
   whyNever: ({ leader, byNode }) => (Object.hasOwn(byNode, leader) ? undefined : "the metrics have no process_*"),
 });
+
+type LeaderProcess = Pick<ProcessStart, "node" | "startedAt"> & { readonly samples: readonly NativeSample[] };
+
+async function readStarts(
+  reads: FactReads,
+  { node, startedAt, samples }: LeaderProcess,
+  last: ProcessStart | undefined,
+): Promise<Pick<Processes, "leaderStart" | "standbyStarts">> {
+  const { nodes, at } = reads.observation;
+  const restarted = await reads.unreadRestarts?.(at);
+  if (restarted === undefined) return {};
+  const known = last?.node === node && Math.abs(last.startedAt - startedAt) < SAME_START_MS ? last : undefined;
+  const standbys = nodes.filter(
+    ({ name, membership, status }) => membership === "ours" && status?.state === "standby" && restarted.includes(name),
+  );
+  const [leaderStart, starts] = await Promise.all([
+    known ?? (showsStart(samples) ? readProcessStart(reads, node) : undefined),
+    Promise.all(standbys.map(async ({ name }) => await readProcessStart(reads, name))),
+  ]);
+  return { leaderStart, standbyStarts: starts.filter((start) => start !== undefined) };
+}
 
 type ProcessSnapshot = Pick<Process, "version"> & {
   readonly leader: string;

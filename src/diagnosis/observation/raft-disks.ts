@@ -3,6 +3,7 @@ import { DAY_MS } from "../../lib/alert-thresholds.ts";
 import { isUnlisted } from "./membership.ts";
 import type { NodeView } from "./observation.ts";
 import { appliedIndex, newestIndex, soleLeader, type LeaderPosition, type RaftObservation } from "./raft-leader.ts";
+import { clusterIndexOf, isUnread, Restart, startedOnOldDisk, startOf, type Fork } from "./raft-start.ts";
 
 /** What is known of the data on one node. A sealed node reports nothing about its data. */
 export const Disk = z.object({
@@ -15,21 +16,12 @@ export const Disk = z.object({
   replacedAfter: z.number().optional(),
   /** The node ran empty while there was no leader, as in a rebuild. */
   wasEmpty: z.literal(true).optional(),
-  /** When the node last served before it was last seen down or sealed, and its index then. */
-  beforeRestart: z.object({ at: z.number(), index: z.number() }).optional(),
+  beforeRestart: Restart.optional(),
   /** Since when the node is known to have data that a restore gave up. */
   staleSince: z.number().optional(),
 });
 
 export type Disk = z.infer<typeof Disk>;
-
-/**
- * A restore has given up the end of the raft log, and the cluster writes other entries under the same indexes. Raft
- * cannot tell the two logs apart. `index` and `term` are the last that were seen of the old log.
- */
-export const Fork = z.object({ at: z.number(), index: z.number(), term: z.number().optional() });
-
-export type Fork = z.infer<typeof Fork>;
 
 export type DiskHistory = {
   readonly disks?: readonly Disk[] | undefined;
@@ -43,9 +35,6 @@ const MAX_DISKS = 50;
 /** Without the list of members, a node's removal and rejoin cannot be seen. It is then assumed after this long. */
 const UNPROVEN_MS = DAY_MS;
 
-/** A process's start time and its clock's offset are each exact only to a second. */
-const START_ERROR_MS = 2000;
-
 export function diskOf({ disks }: DiskHistory | undefined = {}, name: string): Disk | undefined {
   return disks?.find((disk) => disk.name === name);
 }
@@ -53,6 +42,14 @@ export function diskOf({ disks }: DiskHistory | undefined = {}, name: string): D
 /** The members that are known to have data from before a restore. */
 export function staleMembers({ disks = [] }: DiskHistory | undefined = {}): readonly string[] {
   return disks.flatMap(({ name, staleSince }) => (staleSince === undefined ? [] : name));
+}
+
+/** The nodes whose counters a poll reads besides the leader's. Undefined without a fork, when it reads nobody's. */
+export function unreadRestarts(history: DiskHistory | undefined, at: number): readonly string[] | undefined {
+  if (history?.fork === undefined) return undefined;
+  return (history.disks ?? []).flatMap(({ name, beforeRestart, staleSince }) =>
+    beforeRestart !== undefined && staleSince === undefined && isUnread(beforeRestart, at) ? name : [],
+  );
 }
 
 export function updateDisks(state: RaftObservation, history: DiskHistory): Disk[] {
@@ -76,23 +73,30 @@ function updateDisk(state: RaftObservation, history: DiskHistory, node: NodeView
   // Without a leader, an empty node may only lack its volume.
   if (isEmpty || node.membership === "stranger") return { ...disk, index: 0, wasEmpty: true, staleSince: undefined };
   const index = appliedIndex(node);
-  if (index === 0) return withRestart(disk);
+  if (index === 0) return withRestart(disk, clusterIndexOf(state, history.leader));
   if (disk.staleSince !== undefined)
     return "value" in state.facts.members || state.at - disk.staleSince < UNPROVEN_MS ? disk : replaceDisk(disk);
   if (hasOldData(state, history, disk, index)) return { ...disk, staleSince: state.at };
-  return { ...disk, index, ...(isLed && { seenAt: state.at, wasEmpty: undefined }) };
+  return { ...withReturn(state, disk, index), index, ...(isLed && { seenAt: state.at, wasEmpty: undefined }) };
 }
 
-function withRestart(disk: Disk): Disk {
+function withRestart(disk: Disk, clusterIndex: number | undefined): Disk {
   const { seenAt: at, index } = disk;
-  return at === undefined || index === 0 ? disk : { ...disk, beforeRestart: { at, index } };
+  return at === undefined || index === 0 ? disk : { ...disk, beforeRestart: { at, index, clusterIndex } };
+}
+
+function withReturn(state: RaftObservation, disk: Disk, index: number): Disk {
+  const { name, beforeRestart } = disk;
+  if (beforeRestart === undefined) return disk;
+  const read = startOf(state, name) && { wasRead: true as const };
+  return { ...disk, beforeRestart: { ...beforeRestart, back: beforeRestart.back ?? { at: state.at, index }, ...read } };
 }
 
 /** Without a fork, an old disk has a part of the same log, and its node catches up like any other. */
 function hasOldData(state: RaftObservation, history: DiskHistory, disk: Disk, index: number): boolean {
   const { fork, leader: last } = history;
   if (fork === undefined) return false;
-  if (index < disk.index || startedBehind(state, disk)) return true;
+  if (index < disk.index || startedOnOldDisk(state, fork, disk.name, disk.beforeRestart)) return true;
   const leader = soleLeader(state);
   if (leader === undefined || last === undefined) return false;
   const committed = newestIndex(leader);
@@ -101,10 +105,4 @@ function hasOldData(state: RaftObservation, history: DiskHistory, disk: Disk, in
     return false;
   // A follower that was queried a moment after the leader may be ahead too, but not of the leader's next reading.
   return disk.index > committed || (committed < fork.index && index >= fork.index && disk.beforeRestart !== undefined);
-}
-
-function startedBehind({ facts: { processes } }: RaftObservation, { name, beforeRestart }: Disk): boolean {
-  const start = "value" in processes ? processes.value.leaderStart : undefined;
-  if (start?.node !== name || beforeRestart === undefined) return false;
-  return start.startedAt > beforeRestart.at - START_ERROR_MS && start.maxIndex < beforeRestart.index;
 }

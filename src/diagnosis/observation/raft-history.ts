@@ -5,10 +5,11 @@ import type { Progress } from "../facts/progress.ts";
 import { viewOf } from "./leader-status.ts";
 import { memberOf } from "./membership.ts";
 import type { NodeView } from "./observation.ts";
-import { Disk, diskOf, Fork, replaceDisk, updateDisks } from "./raft-disks.ts";
+import { Disk, diskOf, replaceDisk, updateDisks } from "./raft-disks.ts";
 import { activeSince, LeaderPosition, newestIndex, soleLeader, termOf, type RaftObservation } from "./raft-leader.ts";
 import { findRestore } from "./raft-restore.ts";
 import { findRollback, isHolderInCharge, updateRollback, Rollback } from "./raft-rollback.ts";
+import { Fork } from "./raft-start.ts";
 
 const NonMember = z.object({
   name: z.string(),

@@ -3,9 +3,10 @@ import { isNodeUnsealed } from "../facts/operations.ts";
 import { viewOf } from "./leader-status.ts";
 import { isUnlisted } from "./membership.ts";
 import type { NodeView } from "./observation.ts";
-import { diskOf, replaceDisk, type Disk, type Fork } from "./raft-disks.ts";
+import { diskOf, replaceDisk, type Disk } from "./raft-disks.ts";
 import { appliedIndex, isSuccessor, newestIndex, soleLeader, termOf, type RaftObservation } from "./raft-leader.ts";
 import { isSudden, type RollbackHistory } from "./raft-rollback.ts";
+import type { Fork } from "./raft-start.ts";
 
 /**
  * Detects that people went back to older data on purpose: a rebuild from a snapshot, or `peers.json` on survivors that
@@ -27,7 +28,7 @@ export function findRestore(
   const isSurvivor = ({ name }: Disk): boolean =>
     !isRebuilt && !isUnlisted(state, name) && appliedIndex(viewOf(state.nodes, name)) > 0;
   return {
-    fork: { at: state.at, index: last.index, term: last.term },
+    fork: { at: state.at, index: last.index, term: last.term, newIndex: appliedIndex(leader) },
     disks: disks.map((disk) =>
       isSurvivor(disk) ? { name: disk.name, index: 0, replacedAfter: disk.replacedAfter } : replaceDisk(disk),
     ),

@@ -51,6 +51,8 @@ export type Sources = {
   readonly promotions?: (() => Promise<readonly Promotion[]>) | undefined;
   /** Absent if no node has a log source. Never throws. */
   readonly logs?: ((signal: AbortSignal) => Promise<ClusterLogs | undefined>) | undefined;
+  /** The restarted nodes whose counters are still to be read. It gives undefined for a cluster that had no restore. */
+  readonly unreadRestarts?: ((at: Timestamp) => Promise<readonly string[] | undefined>) | undefined;
   /** Set only in the server process. */
   readonly records?: Records | undefined;
   /** The audit device with which errors may be hashed. */
@@ -85,6 +87,9 @@ export type Reads = Deadline &
     readonly nativeReusedFrom: () => Promise<Timestamp | undefined>;
     /** One small audited read on the active node, with the time that Vault took for it. Throws like `active`. */
     readonly auditedRead: () => Promise<AuditedRead>;
-    /** Like `native`, but with its own timeout and not cached, for an active node that is slower than a poll can wait. */
-    readonly slowNative: (call: Required<CallOptions>) => Promise<readonly NativeSample[]>;
+    /**
+     * Like `native`, but with its own timeout and not cached, for an active node that is slower than a poll can wait. With
+     * `node`, that node's own metrics. SAFETY: it gets the token, so it must have reported this cluster's id.
+     */
+    readonly slowNative: (call: Required<CallOptions>, node?: string) => Promise<readonly NativeSample[]>;
   };

@@ -1,7 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
 import { evaluateCluster } from "../../../src/diagnosis/evaluation/evaluate.ts";
+import { toProcessStart } from "../../../src/diagnosis/facts/process-start.ts";
 import { diskCheckOf } from "../../../src/diagnosis/guards/disk-check.ts";
 import { objectToInstruction } from "../../../src/diagnosis/guards/instructions.ts";
+import { unreadRestarts } from "../../../src/diagnosis/observation/raft-disks.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
 import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
@@ -63,14 +65,48 @@ const rebuilt = (index) => [OLD, ALONE, led(A, NEW, index, index, index)];
 const bothSealed = (index) => [...rebuilt(index), leaderless(at(index), SEALED, SEALED)];
 const bothAhead = led(A, { election: 3, term: 5 }, 105, 150, 150);
 const BOTH = [`old-data ${B}`, `old-data ${C}`];
-const startedAt = (maxIndex, polls) => ({
-  processes: {
-    leader: B,
-    byNode: {},
-    restarts: [],
-    leaderStart: { node: B, startedAt: NOW + polls * POLL_MS, maxIndex },
-  },
-});
+
+/** B's counters, as they are read at this index. Its process started after so many polls. */
+function countersOfB({
+  state,
+  polls,
+  index,
+  indexBefore = index,
+  applied,
+  stored = applied + 1,
+  leaderships = 1,
+  more = {},
+}) {
+  const values = {
+    start_time_seconds: (NOW + polls * POLL_MS) / 1000,
+    raft_fsm_applyBatchNum_sum: applied,
+    raft_boltdb_logsPerBatch_sum: stored,
+    raft_state_leader: leaderships,
+    ...more,
+  };
+  const samples = Object.entries(values).map(([name, value]) => ({ name, value, labels: {} }));
+  const start = toProcessStart(B, samples, { before: indexBefore, after: index }, { status: { state } });
+  const starts = state === "active" ? { leaderStart: start } : { standbyStarts: [start] };
+  return { processes: { leader: B, byNode: {}, restarts: [], ...starts } };
+}
+
+const ledByB = (index, counters) =>
+  led(
+    B,
+    { election: 4, term: 6, ...countersOfB({ state: "active", polls: 3.5, index, ...counters }) },
+    index,
+    index,
+    index,
+  );
+const followedByB = (index, counters) =>
+  led(
+    A,
+    { election: 3, term: 5, ...countersOfB({ state: "standby", polls: 3.5, index, ...counters }) },
+    index,
+    index,
+    index,
+  );
+const caughtUp = (index) => led(A, { election: 3, term: 5 }, index, index, index);
 
 describe("an old disk of a member", () => {
   it.each([
@@ -78,6 +114,8 @@ describe("an old disk of a member", () => {
     ["it is ahead of the rebuilt leader", [...bothSealed(100), bothAhead], BOTH],
     ["its restart was not seen", [...rebuilt(100), bothAhead, bothAhead], BOTH],
     ["it has caught up since", [...bothSealed(100), bothAhead, led(A, { election: 3, term: 5 }, 300, 300, 300)], BOTH],
+    ["its counters show that it started behind", [...bothSealed(200), followedByB(210, { applied: 58 })], [BOTH[0]]],
+    ["its counters show that it started ahead", [...bothSealed(100), followedByB(300, { applied: 148 })], [BOTH[0]]],
     ["it was stopped since", [...bothSealed(100), bothAhead, leaderless(at(105), "closed", SEALED)], BOTH],
     ["sealwatch missed the rebuild", [OLD, later(led(A, NEW, 100, 100, 100), DAY_MS), bothAhead, bothAhead], BOTH],
   ])("pages, and is never brought back or counted on, when %s", (_, states, expected) => {
@@ -111,10 +149,10 @@ describe("an old disk of a member", () => {
     ["index and term jump", [...bothSealed(100), led(B, { election: 3, term: 8 }, 155, 155, 155)]],
     ["sealwatch was down", [...rebuilt(100), later(led(B, { election: 3, term: 8 }, 900, 900, 900), DAY_MS)]],
     ["it was known to be old", [...bothSealed(100), bothAhead, led(B, { election: 4, term: 6 }, 155, 155, 155)]],
-    [
-      "only its count of applied entries shows it",
-      [...bothSealed(200), led(B, { election: 3, term: 5, ...startedAt(152, 3.5) }, 210, 210, 210)],
-    ],
+    ["its counters show that it started behind", [...bothSealed(200), ledByB(210, { applied: 58 })]],
+    ["its counters show that it started ahead", [...bothSealed(100), caughtUp(300), ledByB(400, { applied: 248 })]],
+    ["its start seems a second early", [...bothSealed(200), ledByB(210, { applied: 58, polls: 3 - 1 / 15 })]],
+    ["it has skipped entries, and no restart was seen", [...rebuilt(200), ledByB(210, { applied: 58, stored: 155 })]],
     [
       "it dates from before peers.json",
       [
@@ -146,11 +184,24 @@ describe("an old disk of a member", () => {
       ],
     ],
     ["a restore in place", [...rebuilt(100), led(A, NEW, 400, 100, 400), led(A, NEW, 400, 400, 400)]],
-    ["a restart", [...bothSealed(100), led(B, { election: 3, term: 5, ...startedAt(101, 3.5) }, 105, 105, 105)]],
+    ["a restart", [...bothSealed(100), ledByB(105, { applied: 4 })]],
+    ["a restart as the index passes the old one", [...bothSealed(148), ledByB(300, { applied: 149 })]],
+    ["a seal without a restart", [...bothSealed(100), ledByB(105, { applied: 45, polls: 2.5 })]],
+    ["counters that have expired", [...bothSealed(100), caughtUp(160), ledByB(400, { applied: 20 })]],
     [
-      "a seal without a restart",
-      [...bothSealed(100), led(B, { election: 3, term: 5, ...startedAt(60, 2.5) }, 105, 105, 105)],
+      "a node that got a snapshot",
+      [...bothSealed(100), ledByB(300, { applied: 20, more: { raft_rpc_installSnapshot_count: 1 } })],
     ],
+    [
+      "writes that no poll saw before all nodes stopped",
+      [...rebuilt(100), leaderless(SEALED, SEALED, SEALED), ledByB(210, { applied: 8 })],
+    ],
+    ["writes in progress", [...rebuilt(100), ledByB(410, { indexBefore: 400, applied: 340, stored: 440 })]],
+    [
+      "a leader that once lost its quorum",
+      [...rebuilt(100), ledByB(400, { applied: 340, stored: 440, leaderships: 2 })],
+    ],
+    ["a follower that is catching up", [...bothSealed(100), followedByB(200, { applied: 99, stored: 900 })]],
     [
       "an election as the index passes the old one",
       [...bothSealed(148), led(B, { election: 3, term: 5 }, 153, 153, 153)],
@@ -163,6 +214,23 @@ describe("an old disk of a member", () => {
     ],
   ])("is not seen in %s", (_, states) => {
     expect(findings(...states)).toEqual([]);
+  });
+});
+
+describe("the counters of the nodes", () => {
+  const unread = (...states) => {
+    const { raftHistory, at: now } = after(...states);
+    return unreadRestarts(raftHistory, now);
+  };
+
+  it("are read only after a restore, and on a standby only once after its restart", () => {
+    const answered = followedByB(105, { applied: 4 });
+
+    expect(unread(OLD, leaderless(at(150), SEALED, SEALED))).toBeUndefined();
+    expect(unread(...rebuilt(100))).toEqual([]);
+    expect(unread(...bothSealed(100))).toEqual([B, C]);
+    expect(unread(...bothSealed(100), answered)).toEqual([C]);
+    expect(unread(...bothSealed(100), answered, later(caughtUp(110), DAY_MS))).toEqual([]);
   });
 });
 

@@ -12,8 +12,8 @@ import { startDrill, type DrillFixture } from "../runbooks/drills/drill-fixture.
 import { commandsOf, openShell, type OperatorShell } from "../runbooks/drills/operator-shell.ts";
 import { RECOVERING } from "../runbooks/drills/recovering.ts";
 import { abortedBy, approvedBy, doneBy, fixedBy, runDrill, waitForRun } from "../runbooks/drills/run-drill.ts";
-import { countNew, putDiskAside, rebuild, startOnOldDisks, stepDown, writeNew } from "./old-disks.ts";
-import { forceRestore, joinAnew, restart, saveSnapshot, write } from "./operator.ts";
+import { countNew, putDiskAside, rebuild, startOnOldDisks, stepDown, waitForSameIndex, writeNew } from "./old-disks.ts";
+import { forceRestore, joinAnew, repeat, restart, saveSnapshot, write } from "./operator.ts";
 
 jest.setTimeout(500_000);
 
@@ -130,19 +130,31 @@ describeOnBoth(["vault", "openbao"], "old disks that return as members", (produc
     expect(await findings(fixture)).toEqual([]);
   });
 
-  it("with a lower term and fewer entries: page at the step-down, although they caught up between two scrapes", async () => {
+  // One election gives the old disks the rebuilt cluster's term.
+  it.each([
+    { disks: "the same term and fewer entries", old: { elections: 1, writes: 60 }, writes: 200, isSeen: true },
+    { disks: "the same term and more entries", old: { elections: 1, writes: 120 }, writes: 20, isSeen: true },
+    { disks: "a lower term, fewer entries and no poll", old: { elections: 0, writes: 60 }, writes: 200, isSeen: false },
+    { disks: "a lower term, more entries and no poll", old: { elections: 0, writes: 120 }, writes: 20, isSeen: false },
+  ])("with $disks: page although they catch up between two scrapes", async ({ old, writes, isSeen }) => {
     await using fixture = await start(product);
     const { cluster } = fixture;
     const [a, b, c] = cluster.nodes;
-    await rebuild(cluster, { old: { elections: 0, writes: 60 }, writes: 200, observe: fixture.scrape });
+    await rebuild(cluster, { old, writes, observe: fixture.scrape });
 
     await startOnOldDisks([b, c]);
-    await fixture.scrape();
+    if (isSeen) await fixture.scrape();
     for (const node of [b, c]) await node.unseal();
-    await waitUntilSettled(cluster);
+    await repeat(150, async (turn) => await write(cluster, `kv/later-${turn}`, { kept: "yes" }));
+    await waitForSameIndex(cluster);
+    expect(await cluster.activeNode()).toBe(a);
+    // Only OpenBao's standbys serve their own metrics.
+    if (isSeen && product === "openbao")
+      expect(await findings(fixture)).toEqual([`old-data ${b.name}`, `old-data ${c.name}`]);
+    else await fixture.scrape();
     await stepDown(cluster);
 
-    expect(await countNew(cluster)).toBeLessThan(200);
+    expect(await countNew(cluster)).toBeLessThan(writes);
     expect(await findings(fixture)).toEqual([`data-rolled-back ${a.name}`]);
   });
 

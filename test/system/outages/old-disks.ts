@@ -38,6 +38,16 @@ export async function stepDown(cluster: OpenBaoCluster): Promise<void> {
   await waitFor("another leader", hasMoved, { everyMs: 2000, timeoutMs: 90_000 });
 }
 
+/** Autopilot may call such nodes unhealthy for good, because an old disk can lack the entry that names the leader. */
+export async function waitForSameIndex(cluster: OpenBaoCluster): Promise<void> {
+  const indexOf = async (node: OpenBaoNode) =>
+    ((await cluster.call(node, "GET", "sys/leader")).body as { raft_applied_index?: number }).raft_applied_index;
+  await waitFor("the same index on all nodes", async () => {
+    const [first, ...others] = await Promise.all(cluster.nodes.map(indexOf));
+    return others.every((index) => index === first) ? first : undefined;
+  });
+}
+
 export type RebuildOptions = {
   /** Elections and writes between the snapshot and the loss of the cluster. */
   readonly old: { readonly elections: number; readonly writes: number };
