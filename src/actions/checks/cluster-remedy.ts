@@ -60,7 +60,9 @@ async function objectToNewPod(
   return workload && set && objectToOlderImage(evaluation, nodes, { settings: workload.settings, set });
 }
 
+/** A question's text can have inline code, but no code block. */
 function describeCheck({ reason, advice, command }: DiskCheck): string {
-  const block = command === "" ? [] : ["```", command, "```"];
-  return [`${reason} ${advice}`, ...block, "Continue only if the check passes."].join("\n");
+  const lines =
+    command === "" ? [] : command.split("\n").map((line) => (line.startsWith("# ") ? line.slice(2) : `\`${line}\``));
+  return [`${reason} ${advice}`, ...lines, "Continue only if the check passes."].join("\n");
 }

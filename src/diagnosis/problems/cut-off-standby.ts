@@ -1,5 +1,6 @@
 import { hasConfirmedLeader, knowsNoLeader } from "../observation/leader-status.ts";
 import { committedIndexOf } from "../facts/progress.ts";
+import { staleMembers } from "../observation/raft-disks.ts";
 import { appliedIndex } from "../observation/raft-leader.ts";
 import { defineProblem, type ClusterState } from "../evaluation/problem.ts";
 import { topologyOf } from "../observation/topology.ts";
@@ -38,7 +39,10 @@ export const cutOffStandby = defineProblem({
     const { nodes, leaderStatus } = state;
     // During a rollback the nodes have different data, and so do not agree on the leader.
     if (!hasConfirmedLeader(leaderStatus) || state.last.raftHistory?.value.rollback !== undefined) return [];
+    // An old disk can lack the entry that names the leader. That node must leave raft, which this problem forbids.
+    const stale = staleMembers(state.last.raftHistory?.value);
     return nodes.flatMap((node) => {
+      if (stale.includes(node.name)) return [];
       const { name, membership, status } = node;
       const finding = { node: name, detail: `${leaderStatus.node} leads` };
       if (knowsNoLeader(node, leaderStatus) && topologyOf(state).ha === "lock")

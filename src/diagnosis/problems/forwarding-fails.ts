@@ -1,10 +1,11 @@
 import { isOurStandby } from "../facts/forwarding.ts";
 import { leaderOf } from "../observation/leader-status.ts";
+import { staleMembers } from "../observation/raft-disks.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 
 /**
  * Raft keeps working, because the leader opens raft's connections itself. At least two standbys must fail, because a
- * single standby may itself be at fault.
+ * single standby may itself be at fault. Standbys with old data do not count.
  */
 export const forwardingFails = defineProblem({
   name: "forwarding-fails",
@@ -20,8 +21,9 @@ export const forwardingFails = defineProblem({
   // After a long time without a leader, a standby only retries every two minutes.
   settlesMs: 180_000,
   needs: ["notForwarding"],
-  find: ({ notForwarding, nodes, leaderStatus }) =>
-    notForwarding.length >= 2 && notForwarding.length === nodes.filter(isOurStandby).length
+  find: ({ notForwarding, nodes, leaderStatus, last }) =>
+    notForwarding.filter((name) => !staleMembers(last.raftHistory?.value).includes(name)).length >= 2 &&
+    notForwarding.length === nodes.filter(isOurStandby).length
       ? [{ detail: `${leaderOf(leaderStatus) ?? "another node"} is active; tried through ${notForwarding.join(", ")}` }]
       : [],
 });

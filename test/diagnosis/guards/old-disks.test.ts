@@ -130,6 +130,15 @@ describe("an old disk of a member", () => {
     expect(problems.find(({ name }) => name === "majority-sealed")?.detail ?? "").not.toContain(B);
   });
 
+  it("is neither blamed on the firewall nor kept in raft when it cannot forward", () => {
+    const cutOff = led(A, { election: 3, term: 5, notForwarding: [B, C] }, 300, 300, 300);
+    const { problems, prohibitions } = buildStatusView(after(...bothSealed(100), bothAhead, cutOff));
+
+    expect(problems.map(({ name }) => name)).not.toContain("forwarding-fails");
+    expect(prohibitions.flatMap(({ remedies }) => remedies)).not.toContain("remove");
+    expect(new Set(problems.map(({ says, detail }) => says + detail)).size).toBe(problems.length);
+  });
+
   it("leads to its removal while the others have a quorum, and to a recovery without it otherwise", () => {
     const one = [...rebuilt(200), led(A, NEW, 200, 150, 200), led(A, NEW, 200, "closed", 200)];
     const both = [...bothSealed(100), bothAhead, leaderless(at(105), "closed", "closed")];
