@@ -147,12 +147,13 @@ describeOnBoth(["vault", "openbao"], "old disks that return as members", (produc
     for (const node of [b, c]) await node.unseal();
     await repeat(150, async (turn) => await write(cluster, `kv/later-${turn}`, { kept: "yes" }));
     await waitForSameIndex(cluster);
-    expect(await cluster.activeNode()).toBe(a);
-    // Only OpenBao's standbys serve their own metrics.
-    if (isSeen && product === "openbao")
-      expect(await findings(fixture)).toEqual([`old-data ${b.name}`, `old-data ${c.name}`]);
-    else await fixture.scrape();
-    await stepDown(cluster);
+    // A longer log of the same term wins the election at once.
+    if ((await cluster.activeNode()) === a) {
+      const early = await findings(fixture);
+      // Only OpenBao's standbys serve their own metrics.
+      if (isSeen && product === "openbao") expect(early).toEqual([`old-data ${b.name}`, `old-data ${c.name}`]);
+      await stepDown(cluster);
+    }
 
     expect(await countNew(cluster)).toBeLessThan(writes);
     expect(await findings(fixture)).toEqual([`data-rolled-back ${a.name}`]);
