@@ -12,7 +12,7 @@ export type NodeStatusView = {
   readonly contact?: ConnectionFailure;
   /** The state as people read it. */
   readonly word: string;
-  /** The node reports that it is a standby, but has a critical problem that keeps it from serving. */
+  /** The node has old data, or is a standby with a critical problem that keeps it from serving. */
   readonly isFailing?: true;
   /** Empty if the node hides it or does not respond. */
   readonly version: string;
@@ -52,11 +52,12 @@ function withRole(
 ): NodeStatusView {
   if (entry?.kind === "balancer" && entry.name === node.name && ["active", "standby"].includes(node.state))
     return { ...node, word: "load balancer" };
-  if (staleMembers(raftHistory).includes(node.name)) return { ...node, word: `${node.word}, old data`, detail: "" };
+  if (staleMembers(raftHistory).includes(node.name))
+    return { ...node, word: `${node.word}, old data`, detail: "", isFailing: true };
   if (nonMembers.includes(node.name) && node.state !== "removed" && node.state !== "uninitialized")
     return raftHistory?.rollback === undefined
       ? { ...node, word: `${node.word}, not a member`, detail: "can only join empty" }
-      : { ...node, word: `${node.word}, old data`, detail: "" };
+      : { ...node, word: `${node.word}, old data`, detail: "", isFailing: true };
   return members.some(({ name, voter }) => name === node.name && !voter)
     ? { ...node, word: `${node.word}, non-voter` }
     : node;

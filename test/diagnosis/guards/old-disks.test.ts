@@ -132,8 +132,9 @@ describe("an old disk of a member", () => {
 
   it("is neither blamed on the firewall nor kept in raft when it cannot forward", () => {
     const cutOff = led(A, { election: 3, term: 5, notForwarding: [B, C] }, 300, 300, 300);
-    const { problems, prohibitions } = buildStatusView(after(...bothSealed(100), bothAhead, cutOff));
+    const { problems, prohibitions, nodes } = buildStatusView(after(...bothSealed(100), bothAhead, cutOff));
 
+    expect(nodes.filter(({ isFailing }) => isFailing).map(({ name }) => name)).toEqual([B, C]);
     expect(problems.map(({ name }) => name)).not.toContain("forwarding-fails");
     expect(prohibitions.flatMap(({ remedies }) => remedies)).not.toContain("remove");
     expect(new Set(problems.map(({ says, detail }) => says + detail)).size).toBe(problems.length);
