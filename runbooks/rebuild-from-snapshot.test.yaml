@@ -131,7 +131,7 @@ tests:
       - { at: fetch, confirm: true }
       - { at: data, confirm: true }
       - { at: old_disks, confirm: true }
-      - { at: rekey, confirm: true }
+      - { at: rekey, skip: the key holders are asleep }
       - { at: backup, approve: true }
     expect: { reaches: [pin, same, repin], gates: *agreed, calls: *saved, outcome: resolved }
 

@@ -128,7 +128,6 @@ steps:
     needs: voters
     check: vault.seal-status
     with: { node: "${inputs.node}" }
-    onFailure: continue
   - id: rekey
     title: Replace the key shares
     summary: With a Shamir seal, replace the key shares. The new shares cannot unseal an old disk.
