@@ -135,6 +135,25 @@ tests:
       - { at: backup, approve: true }
     expect: { reaches: [pin, same, repin], gates: *agreed, calls: *saved, outcome: resolved }
 
+  - name: the other cluster ID is never set, so sealwatch does not use its token at the restored node
+    cluster: { snapshots: [monday.snap], snapshotClusterId: former-id }
+    changes:
+      - { when: lost, do: [{ stop: [vault-0, vault-1, vault-2] }] }
+      - { when: first, after: 1s, do: [{ empty: vault-0 }] }
+      - { when: throw_away, after: 1s, do: [{ initialize: vault-0 }] }
+      - { when: restore, after: 1s, do: [{ restore: vault-0 }] }
+      - { when: halt, do: [{ stop: vault-0 }] }
+      - { when: reopen, after: 1s, do: [{ start: vault-0 }, { unseal: vault-0 }] }
+    people:
+      - { at: gone, answer: the old data is gone }
+      - { at: pin, skip: later }
+      - { at: needs, confirm: true }
+      - { at: accept, answer: everything since the snapshot is lost }
+      - { at: fetch, confirm: true }
+      - { at: repin, skip: no access to the configuration }
+      - { at: data, abort: tomorrow }
+    expect: { failures: [{ step: audit, reason: timeout }], outcome: aborted }
+
   - name: the snapshot of another cluster was restored, which its id shows
     cluster: { snapshots: *held }
     changes:

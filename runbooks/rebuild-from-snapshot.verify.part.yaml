@@ -27,7 +27,7 @@ steps:
             *This is not the cluster that `${snapshot.key}` should bring back.* No snapshot was restored, or the wrong
             one. Keep applications blocked. Once `${inputs.node}` is stopped, start this runbook again.
           offer: self
-  - { id: recognized, title: "Does sealwatch know this cluster ID?", check: vault.identity, onFailure: continue }
+  - { id: recognized, title: "Does sealwatch know this cluster ID?", check: vault.identity }
   - id: repin
     title: Tell sealwatch the restored cluster's ID
     when: has(steps.recognized) && steps.recognized.cluster_id != steps.same.cluster_id
