@@ -4,7 +4,6 @@ steps:
     title: Check for a seal in force
     when: steps.closed.open && is_skipped
     check: cluster.problems
-    onFailure: continue
   - id: not_closed
     title: The cluster is not sealed
     when: steps.closed.open

@@ -90,13 +90,7 @@ steps:
 onCancel:
   steps:
     - { id: left, title: Check every node, check: vault.open-nodes, fold: false }
-    - {
-        id: left_seal,
-        title: Check for a seal in force,
-        when: steps.left.open,
-        check: cluster.problems,
-        onFailure: continue,
-      }
+    - { id: left_seal, title: Check for a seal in force, check: cluster.problems }
     - id: unwatched
       title: What is left
       say:

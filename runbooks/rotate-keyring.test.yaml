@@ -42,6 +42,12 @@ tests:
       says: [Start the runbook restart-standbys]
       saysNot: [every node has it]
 
+  - name: an earlier rotation was interrupted, so the key is not rotated again
+    cluster:
+      product: vault
+      runs: [{ runbook: rotate-keyring, age: 1m, outcome: stopped, called: [vault.rotate-keyring], interrupted: true }]
+    expect: { reaches: [interrupted], neverReaches: [rotate], outcome: stopped }
+
   - name: a node is sealed
     cluster: { nodes: 3, faults: [{ seal: vault-2 }] }
     expect:

@@ -1,3 +1,4 @@
+import { rotateKeyring } from "../../actions/changes/rotate-keyring.ts";
 import type { ActionServices } from "../../actions/services.ts";
 import { diagnosisServices } from "../../app/diagnose.ts";
 import { withSources } from "../../app/open-diagnosis.ts";
@@ -22,7 +23,7 @@ export function simulatedDiagnosis(
 ): ActionServices {
   const { request } = simulatedKms(cluster.kmsKey, testStart);
   const read = createRecordedRuns();
-  const earlier = runs.map(({ runbook, age, outcome, called = [], by, task }, index): RecordedRun => {
+  const earlier = runs.map(({ runbook, age, outcome, called = [], interrupted, by, task }, index): RecordedRun => {
     const at = testStart - age;
     const declaration = chargeDeclarationOf({ id: runbook });
     const { procedure = "outage", explains = [] } = declaration ?? {};
@@ -35,6 +36,7 @@ export function simulatedDiagnosis(
       procedures: declaration === undefined ? [] : [{ procedure, at }],
       charge: task === undefined ? undefined : { ...charge, task, status: "open" },
       calls: called.map((action) => ({ action, at, until: at })),
+      cutRotationAt: interrupted === true && called.at(-1) === rotateKeyring.name ? at : undefined,
     };
   });
   const refreshDelivery = async (): Promise<void> => await simulatedRefresh(cluster.delivery());
