@@ -19,7 +19,7 @@ const PathItem = z.object({
 });
 
 const Help = z
-  .object({ openapi: z.object({ paths: z.record(z.string(), PathItem) }).nullish() })
+  .object({ help: z.string(), openapi: z.object({ paths: z.record(z.string(), PathItem) }).nullish() })
   .transform(({ openapi }) =>
     Object.entries(openapi?.paths ?? {}).map(([template, item]) => ({
       template,
