@@ -126,6 +126,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "an emergency seal with a node d
       ...SEALING,
       reason: async (moment) => {
         frozen.suspend();
+        // An election may outlast the run's wait for a leader, and the run then has people close the nodes by hand.
+        await waitFor("another leader", async () => {
+          const others = cluster.nodes.filter((node) => node !== frozen);
+          const responses = await Promise.all(
+            others.map(async (node) => await cluster.call(node, "GET", "sys/leader")),
+          );
+          return responses.some(({ body }) => body.is_self === true);
+        });
         await answeredBy("alice", "a token leaked")(moment);
       },
       silent: abortedBy("alice", "we go on by hand"),
