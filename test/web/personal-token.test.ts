@@ -2,9 +2,11 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "@jest/globals";
 import { newPersonalToken } from "../../src/people/identity/personal-tokens.ts";
+import { ROUTES } from "../../src/web/server/routes.ts";
 import { seeRun } from "../support/slack-actions.ts";
 import { call } from "../cli/captured-io.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
+import { examplePath } from "./example-path.ts";
 import { abortOpenRuns, pageAt, post, startSignInFixture, startToGate, type SignInFixture } from "./sign-in-fixture.ts";
 
 const NAMES = ["alice", "bob", "carol", "dave", "erin", "frank"] as const;
@@ -40,6 +42,14 @@ describe("personal tokens", () => {
     await post(fixture, `/sign-in/begin?next=${encodeURIComponent(next)}`, { token }, headers);
   const browserOf = async (token: string) => ({
     Cookie: (await signIn(token)).headers.getSetCookie()[0]?.split(";")[0] ?? "",
+  });
+
+  it("lead back to every page, but to no step of the sign-in and to no endpoint", async () => {
+    for (const { path, group, access } of ROUTES) {
+      const next = `${examplePath(path)}?cluster=prod`;
+      const expected = group === "pages" && access !== "sign-in" ? next : "/";
+      expect((await signIn(tokens.alice, {}, next)).headers.get("Location")).toBe(fixture.app.address + expected);
+    }
   });
 
   it("let a second person approve from a terminal, and never the starter", async () => {

@@ -9,6 +9,7 @@ import type { WrittenRunbook } from "../../src/runbook/assembly/written.ts";
 import { parseFile } from "../../src/runbook/parse.ts";
 import { alertmanagerData } from "./alertmanager.ts";
 import { kubernetesNeedsData } from "./kubernetes-needs.ts";
+import { routesData } from "./routes.ts";
 import { readValues, valuesSchema, withValuesTable } from "./values.ts";
 
 const CHART = "helm/sealwatch";
@@ -27,6 +28,7 @@ export async function chartFiles(alertmanagerExample: string): Promise<readonly 
     [`${CHART}/README.md`, withValuesTable(await read("README.md"), values)],
     [`${CHART}/files/alertmanager.json`, alertmanagerData(alertmanagerExample)],
     [`${CHART}/files/kubernetes-needs.json`, needs],
+    [`${CHART}/files/routes.json`, routesData()],
   ];
 }
 

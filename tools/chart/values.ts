@@ -1,4 +1,5 @@
 import { isMap, isScalar, parse, parseDocument, type YAMLMap } from "yaml";
+import { ROUTE_GROUPS } from "../../src/web/server/routes.ts";
 import { generatedNote, markdownTable } from "../docs/markdown.ts";
 
 /** A key of values.yaml. Without `help` it only groups other values. */
@@ -60,7 +61,7 @@ function rowsOf(values: readonly Value[], prefix: string): readonly (readonly st
 const DEFINITIONS: Readonly<Record<string, Schema>> = {
   strings: { additionalProperties: { type: "string" } },
   duration: { pattern: "^([0-9]+(ms|s|m|h|d))+$" },
-  published: { minItems: 1, uniqueItems: true, items: { enum: ["pages", "slack", "webhook", "metrics", "api"] } },
+  published: { minItems: 1, uniqueItems: true, items: { enum: ROUTE_GROUPS } },
 };
 
 const SECRET_KEY = {

@@ -246,17 +246,12 @@ The paths that an Ingress or an HTTPRoute leads to, as a JSON list of `path` and
 */}}
 {{- define "sealwatch.publishedPaths" -}}
 {{- $base := (urlParse (default "" .root.Values.config.externalUrl)).path | trimSuffix "/" -}}
-{{- $exact := dict "pages" (list "" "/") "slack" (list "/slack/events") "webhook" (list "/alertmanager") "metrics" (list "/metrics" "/probe") "api" (list "/mcp") -}}
-{{- $pages := list "/runs" "/runbooks" -}}
-{{- if .root.Values.config.signIn }}{{ $pages = append $pages "/sign-in" }}{{ end -}}
-{{- $prefixes := dict "pages" $pages "metrics" (list "/exporter") "api" (list "/api") -}}
+{{- $routes := .root.Files.Get "files/routes.json" | fromJson -}}
 {{- $paths := list -}}
 {{- range default (list "pages") .publish -}}
-{{- range get $exact . -}}
-{{- with print $base . }}{{ $paths = append $paths (dict "path" . "isPrefix" false) }}{{ end -}}
-{{- end -}}
-{{- range get $prefixes . | default list -}}
-{{- $paths = append $paths (dict "path" (print $base .) "isPrefix" true) -}}
+{{- range get $routes . -}}
+{{- if and $base (eq .path "/") }}{{ $paths = append $paths (dict "path" $base "isPrefix" false) }}{{ end -}}
+{{- $paths = append $paths (dict "path" (print $base .path) "isPrefix" .isPrefix) -}}
 {{- end -}}
 {{- end -}}
 {{- toJson $paths -}}

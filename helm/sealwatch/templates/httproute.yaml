@@ -12,15 +12,18 @@ spec:
   hostnames:
     {{- or .Values.httpRoute.hostnames (list (include "sealwatch.externalHost" .)) | toYaml | nindent 4 }}
   rules:
+    {{- /* Before version 1.2, the Gateway API allows eight matches in a rule. */}}
+    {{- range include "sealwatch.publishedPaths" (dict "root" $ "publish" .Values.httpRoute.publish) | fromJsonArray | chunk 8 }}
     - matches:
-        {{- range include "sealwatch.publishedPaths" (dict "root" $ "publish" .Values.httpRoute.publish) | fromJsonArray }}
+        {{- range . }}
         - path: { type: {{ ternary "PathPrefix" "Exact" .isPrefix }}, value: {{ quote .path }} }
         {{- end }}
-      {{- with .Values.httpRoute.filters }}
+      {{- with $.Values.httpRoute.filters }}
       filters:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       backendRefs:
-        - name: {{ include "sealwatch.fullname" . }}
-          port: {{ .Values.service.port }}
+        - name: {{ include "sealwatch.fullname" $ }}
+          port: {{ $.Values.service.port }}
+    {{- end }}
 {{- end }}

@@ -2,6 +2,7 @@ import type { Request, RequestHandler, Response } from "express";
 import type { WebConfig } from "../../config/web-config.ts";
 import type { Clock } from "../../lib/clock.ts";
 import { createPasswordCheck } from "./passwords.ts";
+import { findRoute } from "./routes.ts";
 
 /** The web configuration (TLS, users, headers, rate limit), which is reloaded when its files change. */
 export type WebAccess = {
@@ -11,18 +12,6 @@ export type WebAccess = {
   readonly freshen: () => Promise<void>;
 };
 
-/**
- * Exempt from basic authentication. Alertmanager's webhook uses the Authorization header for its own token or login, and
- * Slack signs its requests.
- */
-const WITHOUT_LOGIN = ["/alertmanager", "/slack/events"];
-
-/** The terminal, assistants and log shippers need that header for their bearer tokens. */
-const WITH_BEARER = /^\/(?:api\/|logs\/|mcp$)/u;
-
-/** Health checks need no login. `response.locals.isAnonymous` tells their router to leave out the details. */
-const PROBES = ["/-/healthy", "/-/ready"];
-
 /** Runs before every router, and applies the current web configuration: rate limit, headers and login. */
 export function createGuard(access: WebAccess, clock: Clock): RequestHandler {
   const isWithinRate = createTokenBucket(clock);
@@ -31,7 +20,8 @@ export function createGuard(access: WebAccess, clock: Clock): RequestHandler {
     await access.freshen();
     const { headers, users, rateLimit } = access.current();
     const isAdmitted = (): boolean => rateLimit === undefined || isWithinRate(rateLimit);
-    if (PROBES.includes(request.path)) {
+    const route = findRoute(request.path);
+    if (route?.access === "health") {
       // A probe is never refused: a flood of requests must not make the kubelet think that sealwatch is dead. But a
       // probe with a login counts against the rate limit, or passwords could be guessed here.
       const isLoggedIn = async (): Promise<boolean> =>
@@ -48,7 +38,8 @@ export function createGuard(access: WebAccess, clock: Clock): RequestHandler {
       return;
     }
     response.set(headers);
-    const isExempt = WITHOUT_LOGIN.includes(request.path) || WITH_BEARER.test(request.path);
+    // These callers need the Authorization header for their own token, or sign their requests.
+    const isExempt = route?.access === "token";
     const verdict = users.size === 0 || isExempt ? "right" : await check(users, loginOf(request));
     if (verdict === "right") next();
     else if (verdict === "busy") refuse(response, 429, "too many logins at once");

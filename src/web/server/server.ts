@@ -12,6 +12,7 @@ import { findSecret } from "../../lib/secret.ts";
 import { createGuard, type WebAccess } from "./guard.ts";
 import { parseListen } from "./listen.ts";
 import { createWebServer } from "./node-server.ts";
+import { findRoute } from "./routes.ts";
 
 /** Routers are tried in order; each brings its own body parsers. */
 type HttpOptions = {
@@ -90,11 +91,10 @@ const securityHeaders: RequestHandler = (_request, response, next) => {
   next();
 };
 
-/**
- * The paths that the routers handle. This matters only if the base path begins like one of them, as `/runbooks` does.
- */
-const ROUTE =
-  /^\/(?:(?:metrics|probe|exporter|alertmanager|mcp|runs|incidents|sign-in)$|(?:-|slack|exporter|runs|incidents|clusters|runbooks|sign-in|api|logs)\/.)/u;
+/** This matters only if the base path begins like a route, as `/runbooks` does. A final slash means the overview. */
+function isRoute(path: string): boolean {
+  return !path.endsWith("/") && findRoute(path) !== undefined;
+}
 
 /**
  * Serves everything both below the path of `externalUrl` and at the root: some proxies pass their path on, others strip
@@ -110,7 +110,7 @@ function serveBelowPath(externalUrl: string | undefined): RequestHandler {
     const rest = path.slice(basePath.length) || "/";
     const isBelow = basePath !== "" && `${path}/`.startsWith(`${basePath}/`);
     const query = url.includes("?") ? url.slice(url.indexOf("?")) : "";
-    if (isBelow && (ROUTE.test(rest) || !ROUTE.test(path))) request.url = rest + query;
+    if (isBelow && (isRoute(rest) || !isRoute(path))) request.url = rest + query;
     next();
   };
 }

@@ -13,6 +13,7 @@ import {
   terminalPage,
 } from "../pages/account-pages.ts";
 import { refusedPage } from "../pages/error-pages.ts";
+import { findRoute } from "../server/routes.ts";
 import { createSignInLog } from "./failure-log.ts";
 import { handleForm } from "./forms.ts";
 import type { SignIn } from "./sign-in.ts";
@@ -88,7 +89,7 @@ type Flow = SignInDependencies & { readonly provider: OidcClient; readonly logFa
 function begin(flow: Flow): RequestHandler {
   const { sessions, publicUrl } = flow.signIn;
   return async ({ query }, response) => {
-    const next = typeof query["next"] === "string" && OWN_PAGE.test(query["next"]) ? query["next"] : "/";
+    const next = returnPage(query["next"]);
     try {
       const { url, pending } = await flow.provider.begin(next);
       cookieOf(publicUrl, "pending").write(response, await sessions.writePending(pending), PENDING_MS);
@@ -106,12 +107,16 @@ function tokenForm({ signIn, clock, logger }: SignInDependencies): Router {
     const token = await sessions.write("browser", session);
     logger.info("a person signed in", { person: identity.subject });
     cookieOf(publicUrl, "session").write(response, token, session.expiresAt - clock.now());
-    response.redirect(303, publicUrl + (typeof next === "string" && OWN_PAGE.test(next) ? next : "/"));
+    response.redirect(303, publicUrl + returnPage(next));
   });
 }
 
-/** The pages to which a person may return. The limit keeps the cookie below a browser's 4 kB. */
-const OWN_PAGE = /^\/(?:runs|runbooks|sign-in$|sign-in\/terminal\/)[!-[\]-~]{0,1500}$/u;
+/** The page to which a person returns: any of ours, or else the overview. The limit keeps the cookie below 4 kB. */
+function returnPage(next: unknown): string {
+  if (typeof next !== "string" || !/^\/[!-[\]-~]{0,1500}$/u.test(next)) return "/";
+  const route = findRoute(next.replace(/[?#].*/u, ""));
+  return route?.group === "pages" && route.access !== "sign-in" ? next : "/";
+}
 
 function finish(flow: Flow): RequestHandler {
   const { signIn, provider, clock, logger } = flow;

@@ -1,7 +1,9 @@
 import { readdir, readFile } from "node:fs/promises";
 import { beforeAll, describe, expect, it } from "@jest/globals";
 import { parse } from "yaml";
+import { ROUTE_GROUPS, ROUTES } from "../../../src/web/server/routes.ts";
 import { describeWith } from "../../support/real.ts";
+import { examplePath } from "../../web/example-path.ts";
 import { cluster, render, type Rendered } from "./render.ts";
 
 const FULL = ["--values", "test/system/helm/full-values.yaml"];
@@ -14,7 +16,10 @@ type AlertmanagerSpec = {
 };
 type RuleSpec = { readonly groups: readonly { readonly rules: readonly { labels: Record<string, string> }[] }[] };
 type IngressSpec = { rules: { host: string; http: { paths: { path: string; pathType: string }[] } }[] };
-type RouteSpec = { hostnames: string[]; rules: [{ matches: { path: { type: string; value: string } }[] }] };
+type RouteSpec = {
+  hostnames: string[];
+  rules: { matches: { path: { type: string; value: string } }[]; filters: unknown }[];
+};
 
 type Specs = {
   readonly AlertmanagerConfig: AlertmanagerSpec;
@@ -141,47 +146,41 @@ describeWith(["helm"], "what the chart adds on request", () => {
   });
 
   describe("an Ingress or an HTTPRoute", () => {
-    it("leads only to the pages by default, at the host and below the path of externalUrl", async () => {
-      const release = await render({
-        config: { externalUrl: "https://tools.example.org:8443/watch/", clusters: [cluster()] },
-        ingress: { enabled: true },
-        httpRoute: { enabled: true, parentRefs: [{ name: "internal" }] },
-      });
-      const { rules } = specOf(release, "Ingress");
-      const route = specOf(release, "HTTPRoute");
-      const paths = ["Exact /watch", "Exact /watch/", "Prefix /watch/runs", "Prefix /watch/runbooks"];
+    const base = "/watch";
+    const examples = (groups: readonly unknown[]): readonly string[] =>
+      ROUTES.filter(({ group }) => groups.includes(group)).map(({ path }) => base + examplePath(path));
+    const everyPath = examples([...ROUTE_GROUPS, undefined]);
 
-      expect([rules.map(({ host }) => host), route.hostnames]).toEqual([["tools.example.org"], ["tools.example.org"]]);
-      expect(rules[0]?.http.paths.map(({ pathType, path }) => `${pathType} ${path}`)).toEqual(paths);
-      expect(route.rules[0].matches.map(({ path }) => `${path.type.replace("Path", "")} ${path.value}`)).toEqual(paths);
-    });
+    it.each([undefined, ...ROUTE_GROUPS.map((group) => [group]), ROUTE_GROUPS].map((publish) => ({ publish })))(
+      "leads to exactly the server's routes of $publish, at the host and below the path of externalUrl",
+      async ({ publish }) => {
+        const filters = [{ type: "ExtensionRef", extensionRef: { group: "example.org", kind: "Login", name: "sso" } }];
+        const release = await render({
+          config: { externalUrl: `https://tools.example.org:8443${base}/`, clusters: [cluster()] },
+          ingress: { enabled: true, publish },
+          httpRoute: { enabled: true, publish, filters, parentRefs: [{ name: "internal" }] },
+        });
+        const { rules } = specOf(release, "Ingress");
+        const route = specOf(release, "HTTPRoute");
+        const ofIngress = rules.flatMap(({ http }) => http.paths.map(({ pathType, path }) => [pathType, path]));
+        const ofRoute = route.rules.flatMap(({ matches }) => matches.map(({ path }) => [path.type, path.value]));
 
-    it("routes to the rest when configured, but never to /-/reload", () => {
-      expect(specOf(full, "HTTPRoute").rules[0].matches.map(({ path }) => path.value)).toEqual([
-        "/",
-        "/runs",
-        "/runbooks",
-        "/slack/events",
-        "/alertmanager",
-        "/metrics",
-        "/probe",
-        "/exporter",
-      ]);
-    });
-
-    it("routes to the sign-in if there is one, and to the API when configured", async () => {
-      const signIn = { sessionKey: { env: "KEY" }, proxy: { userHeader: "X-Person", addresses: ["10.0.0.7"] } };
-      const release = await render({
-        config: { externalUrl: "https://watch.example.org", clusters: [cluster()], signIn },
-        ingress: { enabled: true, publish: ["pages", "api"] },
-      });
-
-      expect(
-        specOf(release, "Ingress")
-          .rules[0]?.http.paths.map(({ path }) => path)
-          .join(" "),
-      ).toBe("/ /runs /runbooks /sign-in /mcp /api");
-    });
+        expect([rules.map(({ host }) => host), route.hostnames]).toEqual([
+          ["tools.example.org"],
+          ["tools.example.org"],
+        ]);
+        for (const published of [ofIngress, ofRoute]) {
+          const isRouted = (wanted: string): boolean =>
+            published.some(([type, path]) => wanted === path || (type !== "Exact" && wanted.startsWith(`${path}/`)));
+          expect(everyPath.filter(isRouted)).toEqual(examples(publish ?? ["pages"]));
+          expect(isRouted(base)).toBe(isRouted(`${base}/`));
+        }
+        for (const rule of route.rules) {
+          expect(rule.filters).toEqual(filters);
+          expect(rule.matches.length).toBeLessThanOrEqual(8);
+        }
+      },
+    );
 
     it("is refused without a host, because it would match every name", async () => {
       await expect(render({ ingress: { enabled: true } })).rejects.toThrow("set config.externalUrl");
