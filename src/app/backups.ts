@@ -88,9 +88,9 @@ export function openDestinationClient(
   environment: DestinationEnvironment,
   logger: Logger = silentLogger,
 ): DestinationClient {
-  const { name, suffix, otherSuffix, opaque, directory, s3, gcs, azure } = backup;
+  const { name, suffix, otherSuffix, opaque, othersPrefixes, directory, s3, gcs, azure } = backup;
   const owner = async (signal: AbortSignal): Promise<Owner | undefined> => await findOwner(environment, signal);
-  const common = { name, suffix, otherSuffix, opaque, owner, hasAgent: backup.take !== undefined };
+  const common = { name, suffix, otherSuffix, opaque, othersPrefixes, owner, hasAgent: backup.take !== undefined };
   if (directory !== undefined) return createDirectoryDestination({ ...common, directory, prefix: backup.prefix });
   if (s3 !== undefined) {
     const login = { readCredentials: credentialsOf(s3, environment), proxies: environment.env };

@@ -24,6 +24,8 @@ export type AttributionOptions = Suffixes & {
   readonly owner?: ((signal: AbortSignal) => Promise<Owner | undefined>) | undefined;
   /** sealwatch's snapshot agent is the backup job here, so every other snapshot is a one-off. */
   readonly hasAgent?: boolean | undefined;
+  /** Another cluster's job may write names that begin like this, so such a file counts only with its metadata. */
+  readonly othersPrefixes?: readonly string[] | undefined;
 };
 
 type Options = AttributionOptions & { readonly storage: BackupStorage; readonly parallelReads: number };
@@ -74,29 +76,35 @@ export function listWithAttribution(options: Options, walk: Walk): (signal: Abor
   };
 }
 
-/** A file that nothing describes is the work of an outside job, and counts as this cluster's. */
+/** A file that nothing describes is the work of an outside job. */
+function ownershipByName(name: string, { othersPrefixes = [] }: Options): Ownership {
+  return othersPrefixes.some((prefix) => name.startsWith(prefix)) ? "foreign" : "own";
+}
+
 function attribute(
   { name, sizeBytes }: Pick<BackupObject, "name" | "sizeBytes">,
   evidence: Evidence,
   options: Options,
 ): Attributed {
   const series = seriesOf(name, options);
+  const byName = ownershipByName(name, options);
   if (series !== undefined) {
     // An outside job may use the same form of name, but writes no metadata.
-    const ownership = evidence.series.has(keyOf(series)) ? seriesOwnership(series, evidence, options) : "own";
+    const ownership = evidence.series.has(keyOf(series)) ? seriesOwnership(series, evidence, options) : byName;
     return { ownership, isOneOff: false };
   }
   const described = evidence.metadata.get(name);
   // A job may have overwritten the file that the metadata describes.
   const metadata = described?.bytes === sizeBytes ? described : undefined;
   const isOneOff = options.hasAgent === true || metadata?.oneOff === true || isOneOffName(stemOf(name, options));
-  return { ownership: metadata && evidence.owner ? ownershipOf(metadata, evidence.owner) : "own", isOneOff };
+  return { ownership: metadata && evidence.owner ? ownershipOf(metadata, evidence.owner) : byName, isOneOff };
 }
 
 /** In a bucket, `prod2-latest.snap` is a copy of the newest snapshot of prod2, and has no metadata. */
 function isOwnPointer(name: string, evidence: Evidence, options: Options): boolean {
   const writers = [...evidence.series.values()].filter(({ start }) => stemOf(name, options) === `${start}-latest`);
-  return writers.length === 0 || writers.some((each) => seriesOwnership(each, evidence, options) === "own");
+  if (writers.length === 0) return ownershipByName(name, options) === "own";
+  return writers.some((each) => seriesOwnership(each, evidence, options) === "own");
 }
 
 function seriesOwnership({ start, id }: SeriesName, { owner }: Evidence, { storage }: Options): Ownership {
@@ -114,7 +122,7 @@ function effectOf(evidence: Evidence, options: Options): string {
     const result = resultFor(metadata?.bytes ?? -1);
     return result === resultFor(-1) ? [] : `${name} ${metadata?.bytes} ${result}`;
   });
-  const isShared = series.some(([, ownership]) => ownership !== "own");
+  const isShared = options.othersPrefixes !== undefined || series.some(([, ownership]) => ownership !== "own");
   return [...(isShared ? series.map(String) : []), ...files].toSorted().join("\n");
 }
 

@@ -1,6 +1,7 @@
 import { constants, gunzipSync } from "node:zlib";
 import { Archived } from "../cloud/object-failures.ts";
 import { SMALLEST_BYTES, type BackupObject, type UnverifiedReason, type Findings, type Flaw } from "./listing.ts";
+import { isHeader, timeInHeader } from "./snapshot/tar.ts";
 import { packingOf } from "./snapshot/unpack.ts";
 
 export type HeadAndTail = { readonly first: Uint8Array; readonly last: Uint8Array };
@@ -17,30 +18,42 @@ export type ContentCheck = (objects: readonly BackupObject[], readHeadAndTail: R
 /** The kind of content, by its first and last bytes. `packed` may hold a snapshot; `other` is encrypted, or in another format. */
 type ContentKind = "whole" | "packed" | "cut-off" | "error" | "text" | "other" | "denied" | "archived";
 
+/** `writtenAt` is the time in the snapshot's archive. */
+type Content = { readonly kind: ContentKind; readonly writtenAt?: number | undefined };
+
+/** A file that is this much newer than the snapshot in it is a copy. Writing it, or another clock, explains less. */
+const COPY_AFTER_MS = 600_000;
+
 /** A denied object is tried again in every twelfth listing: the right may come later, but each denial is audited. */
 const RETRY_EVERY = 12;
 
 /** Caches what it has read, so that each object is read once. Of opaque backups, only an error page has a flaw. */
 export function createContentCheck(suffix: string, isOpaque = false): ContentCheck {
-  let known: ReadonlyMap<string, ContentKind | undefined> = new Map();
+  let known: ReadonlyMap<string, Content | undefined> = new Map();
   let listings = 0;
   return async (objects, readHeadAndTail) => {
     listings += 1;
-    const forms = new Map<string, ContentKind | undefined>();
+    const forms = new Map<string, Content | undefined>();
+    const takenMs = new Map<string, number>();
     // One at a time, so that a hung disk blocks one of libuv's threads and not all of them.
     for (const object of objects) {
       const key = `${object.name}\n${object.modifiedMs}\n${object.sizeBytes}`;
       const cached = known.get(key);
       const isDue =
-        cached === undefined || ((cached === "denied" || cached === "archived") && listings % RETRY_EVERY === 0);
-      forms.set(key, isDue ? await readContentKind(object, readHeadAndTail) : cached);
+        cached === undefined || (["denied", "archived"].includes(cached.kind) && listings % RETRY_EVERY === 0);
+      const content = isDue ? await readContent(object, readHeadAndTail) : cached;
+      const writtenAt = content?.writtenAt ?? Infinity;
+      if (writtenAt < object.modifiedMs - COPY_AFTER_MS) takenMs.set(object.name, writtenAt);
+      forms.set(key, content);
     }
     known = forms;
-    return findingsOf(
+    const kinds = [...forms.values()].map((content) => content?.kind);
+    const findings = findingsOf(
       objects,
-      [...forms.values()].map((form) => (isOpaque && (form === "cut-off" || form === "text") ? "other" : form)),
+      kinds.map((form) => (isOpaque && (form === "cut-off" || form === "text") ? "other" : form)),
       suffix,
     );
+    return { ...findings, ...(takenMs.size > 0 && { takenMs }) };
   };
 }
 
@@ -65,14 +78,24 @@ function findingsOf(
 }
 
 /** Undefined after a temporary failure; the next listing retries. */
-async function readContentKind(
-  object: BackupObject,
-  readHeadAndTail: ReadHeadAndTail,
-): Promise<ContentKind | undefined> {
+async function readContent(object: BackupObject, readHeadAndTail: ReadHeadAndTail): Promise<Content | undefined> {
   try {
-    return contentKindOf(await readHeadAndTail(object));
+    const headAndTail = await readHeadAndTail(object);
+    return { kind: contentKindOf(headAndTail), writtenAt: headAndTail && writtenAtOf(headAndTail.first) };
   } catch (error) {
-    return error instanceof Archived ? "archived" : undefined;
+    return error instanceof Archived ? { kind: "archived" } : undefined;
+  }
+}
+
+/** Finds the time of the snapshot's first member, also inside further layers of gzip. */
+function writtenAtOf(gzip: Uint8Array, layers = 4): number | undefined {
+  try {
+    const start = gunzipSync(gzip.subarray(0, FIRST_BYTES), { finishFlush: constants.Z_SYNC_FLUSH });
+    if (isHeader(start))
+      return start.toString("latin1", 0, 100).includes("meta.json") ? timeInHeader(start) : undefined;
+    return layers > 0 ? writtenAtOf(start, layers - 1) : undefined;
+  } catch {
+    return undefined;
   }
 }
 

@@ -6,6 +6,8 @@ export type BackupObject = {
   /** The bytes of a file name that is not UTF-8; `name` then shows them as `\xe4`. */
   readonly rawName?: Uint8Array;
   readonly modifiedMs: number;
+  /** When the server wrote the snapshot, if the file is much newer than that, as a copy is. */
+  readonly takenMs?: number;
   readonly sizeBytes: number;
   /** Equal for two names of the same content (S3's ETag, a hard link's inode); undefined if unknown. */
   readonly content?: string | undefined;
@@ -32,6 +34,8 @@ export type Findings = {
   readonly flaws: ReadonlyMap<string, Flaw>;
   readonly doubts: ReadonlyMap<string, UnverifiedReason>;
   readonly packed?: ReadonlySet<string>;
+  /** The `takenMs` of the objects that have one. */
+  readonly takenMs?: ReadonlyMap<string, number>;
 };
 
 /**
@@ -45,7 +49,7 @@ export type BrokenBackup = Pick<BackupObject, "name" | "modifiedMs"> & {
   readonly damage?: Damage;
 };
 
-/** Why an entry is skipped: it has another `suffix`, is a `folder` or a symbolic `link`, or is of another `cluster`. */
+/** Why an entry is skipped: it has another `suffix`, is a `folder` or a symbolic `link`, or may be of another `cluster`. */
 export type IgnoreReason = "suffix" | "folder" | "link" | "cluster";
 
 /** Entries that a listing skipped. */

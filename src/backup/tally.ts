@@ -1,4 +1,4 @@
-import { isScheduled } from "../lib/backups.ts";
+import { backupTime, isScheduled } from "../lib/backups.ts";
 import type { Attribution } from "./attribution.ts";
 import {
   SMALLEST_BYTES,
@@ -106,7 +106,10 @@ function listingOf(counts: Counts, findings: Findings): BackupListing {
   const { flaws } = findings;
   const { small, smallCopies, others } = counts;
   const held = counted(counts);
-  const good = held.newest.filter(({ name }) => !flaws.has(name));
+  const good = held.newest
+    .filter(({ name }) => !flaws.has(name))
+    .map((object) => withTakenTime(object, findings))
+    .toSorted((left, right) => backupTime(right) - backupTime(left));
   const [newest] = good;
   const otherClusters = [...others.namesake.newest, ...others.foreign.newest.slice(0, 1)];
   const broken = [
@@ -131,6 +134,11 @@ function listingOf(counts: Counts, findings: Findings): BackupListing {
   };
 }
 
+function withTakenTime(object: BackupObject, findings: Findings): BackupObject {
+  const takenMs = findings.takenMs?.get(object.name);
+  return takenMs === undefined ? object : { ...object, takenMs };
+}
+
 function unverifiedReasonOf(
   { name }: BackupObject,
   { doubts, packed }: Findings,
@@ -141,7 +149,9 @@ function unverifiedReasonOf(
 
 /** Only the newest are read, so if the oldest has a flaw, all good ones are among them. */
 function oldestOf(oldest: BackupObject | undefined, good: readonly BackupObject[], flaws: Findings["flaws"]) {
-  return oldest === undefined || good.length === 0 || flaws.has(oldest.name) ? good.at(-1) : oldest;
+  const last = good.at(-1);
+  if (oldest === undefined || last === undefined || flaws.has(oldest.name)) return last;
+  return backupTime(last) < oldest.modifiedMs ? last : oldest;
 }
 
 function toBroken({ name, modifiedMs }: BackupObject, flaw: Flaw | undefined): readonly BrokenBackup[] {
@@ -241,7 +251,7 @@ function describeReason(reason: IgnoreReason, count: number, suffix: string): st
           : [`file that does not end in ${suffix}`, `files that do not end in ${suffix}`],
       folder: ["folder that is not searched", "folders that are not searched"],
       link: ["symbolic link", "symbolic links"],
-      cluster: ["snapshot with another cluster's id", "snapshots with another cluster's id"],
+      cluster: ["snapshot that is or may be another cluster's", "snapshots that are or may be another cluster's"],
     } as const
   )[reason];
   return count === 1 ? one : several;

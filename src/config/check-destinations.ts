@@ -13,9 +13,7 @@ export function checkDestinations({
 }: {
   readonly clusters: readonly Pick<ClusterConfig, "name" | "backups">[];
 }): readonly ConfigProblem[] {
-  const entries = clusters.flatMap(({ name: cluster, backups }, index) =>
-    backups.map((backup, at): Entry => ({ cluster, backup, path: ["clusters", index, "backups", at] })),
-  );
+  const entries = entriesOf(clusters);
   return entries.flatMap((entry) => [
     ...checkDependentSettings(entry),
     ...checkOverlap(entry, entries),
@@ -54,21 +52,47 @@ function checkReadBack({ backup, path }: Entry): readonly ConfigProblem[] {
   return [{ path: [...path, "take", "keep"], rule: "no-read-back", severity: "warning", message }];
 }
 
-/** The prefix `prod` also covers `prod2/`, whose fresh backups would hide that those of `prod` have stopped. */
-function checkOverlap({ cluster, backup, path }: Entry, entries: readonly Entry[]): readonly ConfigProblem[] {
+/**
+ * Tells each destination which of its names another cluster's job may write. The prefix `prod` also covers `prod2/`,
+ * whose fresh backups would hide that those of `prod` have stopped.
+ */
+export function withOthersPrefixes(clusters: readonly ClusterConfig[]): ClusterConfig[] {
+  const entries = entriesOf(clusters);
+  return clusters.map((cluster) => ({
+    ...cluster,
+    backups: cluster.backups.map((backup) => {
+      const othersPrefixes = overlapsOf({ cluster: cluster.name, backup }, entries).map(({ prefix }) => prefix);
+      return othersPrefixes.length === 0 ? backup : { ...backup, othersPrefixes };
+    }),
+  }));
+}
+
+function checkOverlap(entry: Entry, entries: readonly Entry[]): readonly ConfigProblem[] {
+  const same = overlapsOf(entry, entries).find(({ prefix }) => prefix === rangeOf(entry.backup)?.prefix);
+  if (same === undefined || entry.backup.take !== undefined) return [];
+  const message = `only the snapshots that sealwatch saves count here, because any other may be of cluster ${same.cluster}; give each cluster its own prefix, such as \`prod/\` or \`prod-\``;
+  return [{ path: entry.path, rule: "shared-place", severity: "warning", message }];
+}
+
+/** Other clusters' destinations inside this one. With `take`, a cluster has no outside job that could use the same names. */
+function overlapsOf({ cluster, backup }: Omit<Entry, "path">, entries: readonly Entry[]) {
   const own = rangeOf(backup);
-  const covered = entries.find((other) => {
+  return entries.flatMap((other) => {
     const range = rangeOf(other.backup);
-    if (own === undefined || range === undefined || other.cluster === cluster) return false;
-    return (
+    if (own === undefined || range === undefined || other.cluster === cluster) return [];
+    const isInside =
       range.root === own.root &&
       range.prefix.startsWith(own.prefix) &&
-      range.suffixes.some((theirs) => own.suffixes.some((ours) => theirs.endsWith(ours)))
-    );
+      range.suffixes.some((theirs) => own.suffixes.some((ours) => theirs.endsWith(ours)));
+    const isClaimed = range.prefix !== own.prefix || other.backup.take === undefined;
+    return isInside && isClaimed ? [{ cluster: other.cluster, prefix: range.prefix }] : [];
   });
-  if (covered === undefined) return [];
-  const message = `the backups of cluster ${covered.cluster} count here too; give each cluster a prefix that does not begin another's, such as \`prod/\` or \`prod-\``;
-  return [{ path, rule: "shared-place", severity: "warning", message }];
+}
+
+function entriesOf(clusters: readonly Pick<ClusterConfig, "name" | "backups">[]): readonly Entry[] {
+  return clusters.flatMap(({ name: cluster, backups }, index) =>
+    backups.map((backup, at): Entry => ({ cluster, backup, path: ["clusters", index, "backups", at] })),
+  );
 }
 
 function rangeOf({ directory, prefix = "", s3, gcs, azure, suffix, otherSuffix }: Backup) {

@@ -9,7 +9,7 @@ import { checkCalls } from "./check-calls.ts";
 import { checkClouds } from "./check-clouds.ts";
 import { checkKmsKeys } from "./check-kms-keys.ts";
 import { checkChoices, checkNames, checkSlack, type ConfigProblem } from "./check-config.ts";
-import { checkDestinations } from "./check-destinations.ts";
+import { checkDestinations, withOthersPrefixes } from "./check-destinations.ts";
 import { checkFiles } from "./check-files.ts";
 import { checkRestoreDrills } from "./check-restore-drill.ts";
 import { checkStatefulSets } from "./check-stateful-sets.ts";
@@ -128,7 +128,7 @@ async function validate(
   // A cluster with a bad address has no nodes. Reporting that as well would mislead.
   if (filled.problems.some(({ severity }) => severity === "error")) return filled;
   const resolvedStore = await resolveStorePath(filled.config.store, { file, address: filled.address, env, readers });
-  const config = { ...filled.config, store: resolvedStore.store };
+  const config = { ...filled.config, clusters: withOthersPrefixes(filled.config.clusters), store: resolvedStore.store };
   // So that every subcommand recognises them in what people type.
   await Promise.all(config.access.people.map(async ({ token }) => await readPersonalToken(token, { env, readers })));
   const problems = [

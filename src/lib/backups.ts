@@ -16,7 +16,12 @@ export function writesAtRisk(committed: number | undefined, snapshot: number | u
   return committed === undefined || snapshot === undefined || snapshot > committed ? undefined : committed - snapshot;
 }
 
-type Backup = { readonly isOneOff?: true; readonly modifiedMs: Timestamp };
+type Backup = { readonly isOneOff?: true; readonly modifiedMs: Timestamp; readonly takenMs?: Timestamp };
+
+/** When a backup's data was current. Every age of a backup counts from this time. */
+export function backupTime(backup: Backup): Timestamp {
+  return backup.takenMs ?? backup.modifiedMs;
+}
 
 export function isScheduled({ isOneOff }: Backup): boolean {
   return isOneOff !== true;
@@ -25,6 +30,12 @@ export function isScheduled({ isOneOff }: Backup): boolean {
 /** The newest good backup that the backup job made. It says whether the job runs, and not what a restore loses. */
 export function newestScheduled<T extends Backup>({ recent }: { readonly recent: readonly T[] }): T | undefined {
   return recent.find(isScheduled);
+}
+
+/** The time of `newestScheduled`; undefined if the job has made no backup. */
+export function lastScheduledTime(listing: { readonly recent: readonly Backup[] }): Timestamp | undefined {
+  const backup = newestScheduled(listing);
+  return backup && backupTime(backup);
 }
 
 /** Says when the job last made a backup, for a destination whose newest backup is a one-off. */

@@ -26,17 +26,20 @@ describe("the settings of a backup destination", () => {
   });
 
   it.each([
-    [s3({ prefix: "prod" }), s3({ prefix: "prod2/" })],
-    [{ directory: "/backups/" }, { directory: "/backups", prefix: "stage-" }],
-    [{ gcs: { bucket: "backups" } }, { gcs: { bucket: "backups", prefix: "stage/" } }],
-  ])("get a warning if they cover another cluster's backups: %j, %j", (...destinations) => {
+    [s3({ prefix: "prod/" }), s3({ prefix: "prod/" })],
+    [{ directory: "/backups/" }, { directory: "/backups" }],
+    [{ gcs: { bucket: "backups" } }, { gcs: { bucket: "backups" } }],
+  ])("get a warning if nothing tells them from another cluster's: %j, %j", (...destinations) => {
     expect(problemsOf(...destinations)).toEqual([
-      expect.stringContaining("warning clusters.0.backups.0: the backups of cluster c1 count here too"),
+      expect.stringMatching(/^warning clusters.0.backups.0: .* cluster c1/u),
+      expect.stringMatching(/^warning clusters.1.backups.0: .* cluster c0/u),
     ]);
   });
 
   it.each([
     [s3({ prefix: "prod/" }), s3({ prefix: "prod2/" })],
+    [s3({ prefix: "prod" }), s3({ prefix: "prod2/" })],
+    [s3({}), { ...s3({}), take: { every: "6h" } }],
     [s3({}), s3({ endpoint: "https://s3.example" })],
     [{ directory: "/backups" }, { directory: "/backups/stage" }],
     [

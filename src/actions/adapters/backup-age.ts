@@ -3,7 +3,7 @@ import type { VerifiedListing } from "../../backup/verified-listing.ts";
 import { verifyUntil, type Verifier } from "../../backup/verifier.ts";
 import { isRecent } from "../../diagnosis/problems/stale-backup.ts";
 import { describeFlaw } from "../../diagnosis/views/describe-backup.ts";
-import { newestScheduled } from "../../lib/backups.ts";
+import { backupTime, lastScheduledTime } from "../../lib/backups.ts";
 import { cacheAge, type Clock, type Timestamp } from "../../lib/clock.ts";
 import { abortable } from "../../lib/deadline.ts";
 import { formatDuration } from "../../lib/duration.ts";
@@ -73,7 +73,7 @@ function evaluateListing(
     return { found: undefined, leftOut: [`${destination}: ${toFailure(listed.reason).message}`] };
   const { newest, report } = listed.value;
   const leftOut = notesOn(listed.value).map((note) => `${destination}: ${note}`);
-  const at = report?.lastSuccess ?? newest?.modifiedMs;
+  const at = report?.lastSuccess ?? (newest && backupTime(newest));
   if (typeof at !== "number") return { found: undefined, leftOut };
   const aheadMs = at - now;
   if (aheadMs <= CLOCK_SKEW_MS)
@@ -91,7 +91,7 @@ function jobOf(
   source: MonitoredDestination | undefined,
   now: Timestamp,
 ): Pick<NewestBackup, "isJobOnTime"> {
-  const at = listing.report?.lastSuccess ?? newestScheduled(listing)?.modifiedMs;
+  const at = listing.report?.lastSuccess ?? lastScheduledTime(listing);
   return typeof at === "number" && isRecent(at, source?.intervalMs ?? 0, now) ? { isJobOnTime: true } : {};
 }
 

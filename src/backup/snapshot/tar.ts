@@ -88,13 +88,18 @@ export function isHeader(bytes: Buffer): boolean {
 function readHeader(block: Buffer): Header {
   const size = readNumber(block.subarray(124, 136));
   if (!isHeader(block) || Number.isNaN(size)) throw new InvalidSnapshotError("corrupt", "a member's header is broken");
-  const seconds = readNumber(block.subarray(136, 148));
   return {
     name: textOf(block.subarray(0, 100)),
     type: block.toString("latin1", 156, 157),
     size,
-    modifiedAt: seconds > 0 && seconds < 8 ** 11 ? seconds * 1000 : undefined,
+    modifiedAt: timeInHeader(block),
   };
+}
+
+/** Undefined if the member has no time. */
+export function timeInHeader(block: Buffer): Timestamp | undefined {
+  const seconds = readNumber(block.subarray(136, 148));
+  return seconds > 0 && seconds < 8 ** 11 ? seconds * 1000 : undefined;
 }
 
 /** Octal digits, or GNU's binary form for larger numbers. */

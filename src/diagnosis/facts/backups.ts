@@ -1,6 +1,6 @@
 import type { BackupListing, BackupReport, BrokenBackup } from "../../backup/listing.ts";
 import type { BackupWatch } from "../../backup/watch.ts";
-import { newestScheduled } from "../../lib/backups.ts";
+import { backupTime, lastScheduledTime } from "../../lib/backups.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { defineFact } from "./fact.ts";
@@ -65,8 +65,8 @@ export function summarizeListing(listing: BackupListing): ListedDestination["fou
   if (report !== undefined)
     return { newestAt: typeof report.lastSuccess === "number" ? report.lastSuccess : undefined, broken: [], report };
   return {
-    newestAt: newest?.modifiedMs,
-    ...(newest?.isOneOff && { job: { at: newestScheduled(listing)?.modifiedMs } }),
+    newestAt: newest && backupTime(newest),
+    ...(newest?.isOneOff && { job: { at: lastScheduledTime(listing) } }),
     broken: brokenSince,
     ...(ignored === undefined ? {} : { ignored: ignored.summary }),
   };

@@ -1,6 +1,6 @@
 import type { BackupListing } from "../../backup/listing.ts";
 import type { BackupState, BackupWatch } from "../../backup/watch.ts";
-import { newestScheduled } from "../../lib/backups.ts";
+import { backupTime, lastScheduledTime } from "../../lib/backups.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { isDrillOverdue, describeLastDrill, describeUnfinished, describeVerification } from "./describe-backup.ts";
@@ -71,7 +71,7 @@ export function backupFacts(watch: BackupWatch, context: BackupContext): BackupF
 function listingExtras(listing: BackupListing): Pick<BackupFacts, "job" | "ignored" | "report"> {
   const { newest, ignored, report } = listing;
   return {
-    ...(newest?.isOneOff && { job: { at: newestScheduled(listing)?.modifiedMs } }),
+    ...(newest?.isOneOff && { job: { at: lastScheduledTime(listing) } }),
     ...(ignored && { ignored: ignored.summary }),
     ...(report && { report: { trouble: report.trouble?.text } }),
   };
@@ -99,7 +99,7 @@ function drillOf({ drills, drillEveryMs }: BackupWatch, { siblings, now }: Backu
 
 function newestIn({ newest, report }: BackupListing): BackupFacts["newest"] {
   if (typeof report?.lastSuccess === "number") return { at: report.lastSuccess };
-  return newest && { at: newest.modifiedMs, bytes: newest.sizeBytes };
+  return newest && { at: backupTime(newest), bytes: newest.sizeBytes };
 }
 
 /** If the listing failed, the state is unknown, however good the previous listing was. */

@@ -1,6 +1,6 @@
 import type { BackupListing, BackupReport, UnverifiedReason, Ignored } from "../../backup/listing.ts";
 import type { BackupWatch } from "../../backup/watch.ts";
-import { newestScheduled } from "../../lib/backups.ts";
+import { backupTime, lastScheduledTime } from "../../lib/backups.ts";
 import { DRILL_FAMILIES, drillFamilies } from "../backup/restore-drills.ts";
 import { VERIFICATION_FAMILIES, verificationFamilies } from "../backup/verification.ts";
 import {
@@ -86,10 +86,10 @@ const MEASURES: readonly Measure[] = [
   found(
     gauge(
       "sealwatch_backup_last_object_timestamp_seconds",
-      "When the newest finished backup was written, as a Unix time; 0 when there is none at all. A restore loses what came later. One-off snapshots count, and those of other clusters do not. No sample while the destination cannot be listed, nor before its first listing has ended. For a `cronJob` or `snapshotAuto` it is the last reported success, with no sample while that is unknown; these have no sample of any size or count.",
+      "When the newest finished backup was written, as a Unix time; 0 when there is none at all. A copy has the time of the snapshot in it. A restore loses what came later. One-off snapshots count, and those of other clusters do not. No sample while the destination cannot be listed, nor before its first listing has ended. For a `cronJob` or `snapshotAuto` it is the last reported success, with no sample while that is unknown; these have no sample of any size or count.",
       LABELS,
     ),
-    ({ newest }) => (newest?.modifiedMs ?? 0) / 1000,
+    ({ newest }) => (newest === undefined ? 0 : backupTime(newest) / 1000),
     lastSuccessSeconds,
   ),
   found(
@@ -98,7 +98,7 @@ const MEASURES: readonly Measure[] = [
       "When the backup job wrote its newest finished backup, as a Unix time; 0 when it has none. It is `sealwatch_backup_last_object_timestamp_seconds` without the one-off snapshots of people and runs, so it shows whether the job still works.",
       LABELS,
     ),
-    (listing) => (newestScheduled(listing)?.modifiedMs ?? 0) / 1000,
+    (listing) => (lastScheduledTime(listing) ?? 0) / 1000,
     lastSuccessSeconds,
   ),
   found(
@@ -107,7 +107,7 @@ const MEASURES: readonly Measure[] = [
       "When the oldest finished backup was written, as a Unix time; 0 when there is none at all.",
       LABELS,
     ),
-    ({ newest, oldest }) => (newest === undefined ? 0 : inSeconds(oldest?.modifiedMs)),
+    ({ newest, oldest }) => (newest === undefined ? 0 : inSeconds(oldest && backupTime(oldest))),
   ),
   found(
     gauge(
@@ -153,7 +153,7 @@ const MEASURES: readonly Measure[] = [
 
 const IGNORED = gauge(
   "sealwatch_backup_ignored_objects",
-  "Entries of the destination that are not taken for backups, by reason: suffix (the name has another ending), folder (the folders of a directory are not searched), link (a symbolic link other than `latest`), cluster (a snapshot with another cluster's id). No sample while the destination cannot be listed.",
+  "Entries of the destination that are not taken for backups, by reason: suffix (the name has another ending), folder (the folders of a directory are not searched), link (a symbolic link other than `latest`), cluster (a snapshot that is or may be another cluster's). No sample while the destination cannot be listed.",
   [...LABELS, "reason"],
 );
 

@@ -9,6 +9,7 @@ import { summarizeListing } from "../../../diagnosis/facts/backups.ts";
 import { committedIndexOf } from "../../../diagnosis/facts/progress.ts";
 import { brokenBackup, whyBroken } from "../../../diagnosis/problems/broken-backup.ts";
 import { staleBackup, whyStale } from "../../../diagnosis/problems/stale-backup.ts";
+import { backupTime } from "../../../lib/backups.ts";
 import type { Timestamp } from "../../../lib/clock.ts";
 import { tailor } from "../../../lib/cluster-setup.ts";
 import { formatDuration } from "../../../lib/duration.ts";
@@ -101,7 +102,7 @@ function evaluateReport(
 }
 
 function describeFresh(name: string, { objects, newest }: BackupListing, at: Timestamp): string {
-  const age = formatDuration(Math.max(0, at - (newest?.modifiedMs ?? at)));
+  const age = formatDuration(Math.max(0, at - (newest === undefined ? at : backupTime(newest))));
   return `${name} has ${objects} backup${objects === 1 ? "" : "s"}, the last one is ${age} old`;
 }
 

@@ -64,4 +64,6 @@ export const Backup = RawBackup.superRefine(refuseFileSettings).transform((backu
   otherSuffix: backup.suffix === undefined ? ".snapshot" : undefined,
   interval: backup.interval ?? backup.take?.every ?? DAY_MS,
 }));
-export type Backup = z.infer<typeof Backup>;
+
+/** `othersPrefixes` begin the names below which an outside job may also write for another configured cluster. */
+export type Backup = z.infer<typeof Backup> & { readonly othersPrefixes?: readonly string[] };

@@ -7,9 +7,7 @@ export const S3 = z.strictObject({
   prefix: z
     .string()
     .default("")
-    .describe(
-      "Only objects whose key begins with this prefix are listed: `prod` also covers `prod2/`, so end it with `/`.",
-    ),
+    .describe("Only objects whose key begins with this prefix are listed, such as `prod/`."),
   region: z.string().min(1).default("us-east-1").describe("Region."),
   endpoint: LenientBaseUrl.optional().describe("URL of a server other than Amazon's (MinIO, Ceph …)."),
   forcePathStyle: z
