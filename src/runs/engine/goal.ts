@@ -24,7 +24,11 @@ export function isClosing(run: OpenRun, { id, kind }: StepRecord): boolean {
 export function requestGoal(run: OpenRun, goal: GoalReading, program: Program, block?: string): RunEvent | undefined {
   if (run.dryRun || run.cancelling !== undefined) return undefined;
   const at = goal.since;
-  const missed = run.steps.find((step) => (block === undefined || isInside(step.id, block)) && missesGoal(run, step));
+  const missed = run.steps.find((step) =>
+    block === undefined
+      ? missesGoal(run, step) || isSkippedUnverified(run, step)
+      : isInside(step.id, block) && missesGoal(run, step),
+  );
   if (missed !== undefined) return notVerified(`"${missed.title}" was not carried out.`, at);
   try {
     const next = goalsOf(run, block).find(
@@ -46,6 +50,18 @@ function missesGoal(run: OpenRun, { id, kind, status, by }: StepRecord): boolean
   const block = definitionPath(id);
   return allSteps(run).some(({ path }) => (path === block || isInside(path, block)) && goalsOf(run, path).length > 0);
 }
+
+/** A person has skipped this work, and no goal shows that it was not needed. A skip with its own label is an answer. */
+function isSkippedUnverified(run: OpenRun, { id, kind, status, by }: StepRecord): boolean {
+  if (status !== "skipped" || by === undefined || !WORK.has(kind)) return false;
+  const step = stepAtPath(run, id);
+  if (step !== undefined && "manual" in step && step.labels?.skip !== undefined) return false;
+  if (latestRecord(run, plainPath(id))?.status === "done") return false;
+  const around = allSteps(run).flatMap(({ path }) => (isInside(definitionPath(id), path) ? path : []));
+  return [undefined, ...around].every((block) => goalsOf(run, block).length === 0);
+}
+
+const WORK: ReadonlySet<StepRecord["kind"]> = new Set(["do", "manual", "wait", "include", "forEach"]);
 
 /** A goal may read the result of the step that ends its runbook. */
 export function withResult(run: OpenRun, end: StepEnd | undefined): OpenRun {
