@@ -11,6 +11,9 @@ import { NodeAuditLog, NodeLog } from "./server-logs.ts";
 import { KeyHolders, RaftPath, ServerCommands } from "./site.ts";
 import { KubernetesName, LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";
 
+/** It matches every release of HashiCorp's or OpenBao's chart in a namespace. */
+export const DEFAULT_POD_SELECTOR = "component=server,app.kubernetes.io/name in (vault,openbao)";
+
 const port = z.int().min(1).max(65_535).default(8200).describe("Port of the API.");
 const scheme = z
   .enum(["https", "http"])
@@ -56,7 +59,7 @@ const Discovery = z.discriminatedUnion("type", [
     labelSelector: z
       .string()
       .min(1)
-      .default("component=server,app.kubernetes.io/name in (vault,openbao)")
+      .default(DEFAULT_POD_SELECTOR)
       .describe(
         "Which pods are nodes; the default fits HashiCorp's and OpenBao's charts, and `app.kubernetes.io/name=vault,vault_cr=NAME` fits Bank-Vaults.",
       ),

@@ -1,5 +1,6 @@
+import { DEFAULT_POD_SELECTOR } from "../../config/sections/cluster.ts";
 import { wait } from "../../lib/clock.ts";
-import { toFailure } from "../../lib/failure.ts";
+import { toFailure, type Failure } from "../../lib/failure.ts";
 import {
   jitteredBackoffMs,
   createNodeCache,
@@ -40,7 +41,6 @@ export function createKubernetesDiscovery(query: KubernetesQuery, dependencies: 
   const held = createNodeCache(dependencies);
   const roster = createPodRoster(query.addressing, query);
   const stopping = new AbortController();
-  const noteOwners = createOwnerWarning(query, dependencies);
   const first = Promise.withResolvers<void>();
   return {
     kind: "kubernetes",
@@ -53,7 +53,6 @@ export function createKubernetesDiscovery(query: KubernetesQuery, dependencies: 
         dependencies,
         held,
         roster,
-        noteOwners,
         signal: stopping.signal,
         onPolled: first.resolve,
       });
@@ -64,28 +63,20 @@ export function createKubernetesDiscovery(query: KubernetesQuery, dependencies: 
 }
 
 /** The default selector matches every release of the charts in the namespace, and each release is a cluster. */
-function createOwnerWarning(
-  { labelSelector }: KubernetesQuery,
-  { logger }: DiscoveryEnvironment,
-): (pods: readonly Pod[]) => void {
-  let lastWarning = "";
-  return (pods) => {
-    const owners = [...new Set(pods.flatMap(({ statefulSet }) => statefulSet ?? []))].sort();
-    if (owners.length < 2 || owners.join(", ") === lastWarning) return;
-    lastWarning = owners.join(", ");
-    logger.warn("the discovered pods may belong to several clusters", {
-      why:
-        `the labels ${labelSelector} match pods of the StatefulSets ${lastWarning}; unless these form one cluster, ` +
-        "set kubernetes.statefulSet, or add app.kubernetes.io/instance=RELEASE to discovery.labelSelector",
-    });
-  };
+function ambiguityOf(pods: readonly Pod[], { labelSelector, addressing }: KubernetesQuery): Failure | undefined {
+  const owners = [...new Set(pods.flatMap(({ statefulSet }) => statefulSet ?? []))].sort();
+  if (labelSelector !== DEFAULT_POD_SELECTOR || owners.length < 2) return undefined;
+  const message =
+    `cannot tell which pods in namespace ${addressing.namespace} are this cluster's: ` +
+    `the default labels match pods of the StatefulSets ${owners.join(", ")}; set kubernetes.statefulSet, ` +
+    "or set discovery.labelSelector, for example to component=server,app.kubernetes.io/instance=RELEASE";
+  return { reason: "refused", retryable: false, message };
 }
 
 type WatchContext = KubernetesQuery & {
   readonly dependencies: DiscoveryEnvironment;
   readonly held: NodeCache;
   readonly roster: PodRoster;
-  readonly noteOwners: (pods: readonly Pod[]) => void;
   readonly signal: AbortSignal;
   readonly onPolled: () => void;
 };
@@ -109,15 +100,16 @@ async function watchForever(context: WatchContext): Promise<void> {
 
 /** Lists, then starts each watch where the last one stopped. Returns when the server no longer has that version. */
 async function listAndWatch(api: PodApi, connected: () => void, context: WatchContext) {
-  const { statefulSet, dependencies, held, roster, noteOwners, signal, onPolled } = context;
+  const { statefulSet, dependencies, held, roster, signal, onPolled } = context;
   const listed = await api.list(signal);
   const pods = new Map(listed.pods.map((pod) => [pod.name, pod]));
   let { version } = listed;
   const publish = (): void => {
     if (signal.aborted) return;
     const ours = [...pods.values()].filter((pod) => statefulSet === undefined || pod.statefulSet === statefulSet);
-    noteOwners(ours);
-    held.found(roster.nodesOf(ours), whyNone(ours.length, context));
+    const ambiguity = ambiguityOf(ours, context);
+    if (ambiguity === undefined) held.found(roster.nodesOf(ours), whyNone(ours.length, context));
+    else held.failed(ambiguity);
   };
   publish();
   onPolled();

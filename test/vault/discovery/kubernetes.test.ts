@@ -1,4 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
+import { DEFAULT_POD_SELECTOR } from "../../../src/config/sections/cluster.ts";
 import {
   createKubernetesDiscovery,
   type PodApi,
@@ -22,7 +23,7 @@ type Watch = {
 };
 
 /** An API for which a test controls when and how lists and watches respond. */
-function scripted() {
+function scripted(labelSelector = "app=vault") {
   const manual = createManualFixture();
   const lists: (readonly string[] | Error)[] = [];
   const watches: Watch[] = [];
@@ -45,7 +46,7 @@ function scripted() {
   const discovery = createKubernetesDiscovery(
     {
       addressing: { scheme: "https", port: 8200, namespace: "vault" },
-      labelSelector: "app=vault",
+      labelSelector,
       openApi: async () => await Promise.resolve(api),
     },
     manual.fixture,
@@ -63,6 +64,38 @@ function namesOf({ nodes }: ReturnType<typeof createKubernetesDiscovery>): reado
 }
 
 const unavailable = failure("unreachable", "cannot list the pods: ECONNREFUSED");
+
+describe("pods of two StatefulSets", () => {
+  async function withBoth(labelSelector: string) {
+    const script = scripted(labelSelector);
+    script.lists.push([]);
+    await script.discovery.start();
+    await settled();
+    const change = (kind: "there" | "gone", statefulSet: string, ip: string): void =>
+      script.last().listener.changed({ kind, pod: { name: `${statefulSet}-0`, ip, statefulSet }, version: "2" });
+    change("there", "vault", "10.0.0.1");
+    change("there", "transit", "10.0.0.2");
+    return { ...script, change };
+  }
+
+  it("are not joined into one cluster by the default selector", async () => {
+    const { discovery, names, warnings, change } = await withBoth(DEFAULT_POD_SELECTOR);
+
+    expect([names(), discovery.status().stale]).toEqual([["vault-0"], true]);
+    expect(warnings().at(-1)).toEqual(textWith("transit", "vault", "kubernetes.statefulSet"));
+
+    change("gone", "transit", "10.0.0.2");
+    expect([names(), discovery.status().stale]).toEqual([["vault-0"], false]);
+    discovery.stop();
+  });
+
+  it("are one cluster if the configuration's own selector says so", async () => {
+    const { discovery, names } = await withBoth("cluster=prod");
+
+    expect([names(), discovery.status().stale]).toEqual([["transit-0", "vault-0"], false]);
+    discovery.stop();
+  });
+});
 
 describe("discovery of pods", () => {
   it("says once that its selector matches no pod, and that the pods which match have no address", async () => {

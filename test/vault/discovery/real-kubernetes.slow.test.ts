@@ -186,7 +186,7 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "discover
     await deletePod("vault-1");
   });
 
-  it("keeps two releases in one namespace apart by their StatefulSets, and warns where none is configured", async () => {
+  it("keeps two releases in one namespace apart by their StatefulSets, and takes neither where none is configured", async () => {
     await createMember("shared", "vault-0", VAULT, "10.2.0.1");
     await createMember(
       "shared",
@@ -205,7 +205,7 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "discover
     expect([main, transit, unscoped, elsewhere].map(namesOf)).toEqual([
       "vault-0",
       "vault-transit-0",
-      "vault-0 vault-transit-0",
+      "",
       "bao-0 vault-0",
     ]);
     expect(entries.filter(([level]) => level === "warn").map(([, , facts]) => facts?.["why"])).toEqual([
