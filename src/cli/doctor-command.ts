@@ -20,7 +20,7 @@ export function addDoctorCommand(program: Command, cli: Cli): void {
     )
     .option(
       "--hardening",
-      "Check the cluster against the hardening checklist instead. The exit code is 1 if an item fails",
+      "Check the cluster against the hardening checklist instead. The exit code is 1 if an item fails, or if the tokens or policies cannot be read",
       false,
     )
     .addOption(

@@ -25,7 +25,10 @@ type HardeningFlags = {
 /** A row of `sealwatch doctor --hardening --json`. Scripts read it: keys may be added, but never renamed or removed. */
 export type HardeningRow = EvaluatedPoint & { readonly cluster: string };
 
-/** Exit code 1 if a point is bad. An unknown point is like a warning of `doctor`, and leaves it at 0. */
+/** `isRead` is false if the server refused or failed the reads of tokens or policies. */
+type Checked = { readonly rows: readonly HardeningRow[]; readonly isRead: boolean };
+
+/** Exit code 1 if a point is bad, or if the cluster could not be read. What no read can show leaves it at 0. */
 export async function doctorHardening(cli: Cli, settings: ConfigSettings, flags: HardeningFlags): Promise<number> {
   const { io, env } = cli;
   const chosen = settings.config.clusters.filter(({ name }) => flags.cluster === undefined || name === flags.cluster);
@@ -50,11 +53,13 @@ export async function doctorHardening(cli: Cli, settings: ConfigSettings, flags:
       const cluster = clusters.byName.get(config.name);
       return cluster === undefined ? [] : await checkCluster(cli, settings, { config, cluster });
     });
-    const rows = (await Promise.all(evaluated)).flat();
+    const checked = (await Promise.all(evaluated)).flat();
+    const rows = checked.flatMap((each) => each.rows);
     if (flags.json) io.out(JSON.stringify(rows, undefined, 2));
     else for (const line of render(rows)) io.out(line);
     const isLeftOut = flags.cluster === undefined && leftOutClusters(settings).length > 0;
-    return isLeftOut || rows.some(({ state }) => state === "bad") ? EXIT.failed : EXIT.fine;
+    const isIncomplete = isLeftOut || checked.some(({ isRead }) => !isRead);
+    return isIncomplete || rows.some(({ state }) => state === "bad") ? EXIT.failed : EXIT.fine;
   } finally {
     await clusters.close();
   }
@@ -78,7 +83,7 @@ async function checkCluster(
   { io, env, signal }: Cli,
   { config: { exporter, store } }: ConfigSettings,
   examined: { readonly config: ClusterConfig; readonly cluster: VaultCluster },
-): Promise<readonly HardeningRow[]> {
+): Promise<Checked> {
   const { config, cluster } = examined;
   const limits = hardeningLimits(exporter);
   const onWalk = (what: string, requests: number): void => {
@@ -90,7 +95,10 @@ async function checkCluster(
     examineBackups(examined, store, env),
   ]);
   const evidence = { ...reading, destinations: backups.map(destinationOf), now: systemClock.now() };
-  return evaluateHardening(evidence).map((evaluated) => ({ cluster: config.name, ...evaluated }));
+  return {
+    rows: evaluateHardening(evidence).map((evaluated) => ({ cluster: config.name, ...evaluated })),
+    isRead: "value" in reading.policies && "value" in reading.rootTokens,
+  };
 }
 
 function destinationOf({ config, listing, lastDrill }: BackupExam): Destination {

@@ -104,12 +104,12 @@ describeOnBoth(["vault", "openbao"], "sealwatch doctor --hardening on a real ser
     });
   });
 
-  it("calls nothing good or bad when the server is gone, and exits with 0 as doctor does for warnings", async () => {
+  it("calls nothing good or bad when the server is gone, and exits with 1", async () => {
     await server.stop();
 
     const result = await checked.check();
 
     expect(new Set(Object.values(statesOf(result)))).toEqual(new Set(["unknown", "not-applicable"]));
-    expect(result.code).toBe(0);
+    expect(result.code).toBe(1);
   });
 });
