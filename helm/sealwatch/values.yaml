@@ -29,7 +29,6 @@ commonLabels: {}
 commonAnnotations: {}
 
 # -- sealwatch's configuration file, without `listen`, `runbooks` and `store.path`, which the chart sets. The chart refuses a secret here, so name the secret's file instead.
-# is refused: name its file.
 # @schema config
 config:
   clusters:
@@ -38,9 +37,7 @@ config:
       nodes:
         - name: vault-0
           address: https://vault-0.vault-internal.vault.svc:8200
-          # The node's id in raft; default: its name. That is right when Vault's chart has server.ha.raft.setNodeId: true. Its default
-          # is a random id: read it with `vault operator raft list-peers` and write it here, for every node. Otherwise a lost voter is
-          # noticed later and without its name, and sealwatch cannot remove it.
+          # The node's id in raft. Set it only if neither the node's name nor its host matches a row of `vault operator raft list-peers`.
           # raftNodeId: 3f0e2a9c-…
         - name: vault-1
           address: https://vault-1.vault-internal.vault.svc:8200
@@ -213,9 +210,9 @@ alertmanagerConfig:
   # -- Labels by which your Alertmanager selects configurations.
   # @schema strings
   labels: {}
-  # -- The route's matchers. `[]` takes those of the example, which also require the label `vault_cluster`.
+  # -- The route's matchers. Default: those of the example, which require the labels `runbook` and `vault_cluster`.
   # @schema { items: { type: object, required: [name] } }
-  matchers: [{ name: runbook, matchType: "!=", value: "" }]
+  matchers: []
   # -- The `httpConfig` of the webhook. Default: the Secret of `config.alertmanager.token`, and the TLS settings of `serviceMonitor`.
   httpConfig: {}
 

@@ -61,7 +61,7 @@ describeWith(["helm"], "what the chart adds on request", () => {
 
       expect(route).toMatchObject({ receiver: "sealwatch", repeatInterval: "1m", continue: true });
       expect(route).toMatchObject({ routes: [{ matchers: [{ value: "VaultClusterSealed" }], groupWait: "1s" }] });
-      expect(spelled(route.matchers)).toEqual(['runbook != ""']);
+      expect(spelled(route.matchers)).toEqual(['runbook != ""', 'vault_cluster != ""']);
       expect(
         inhibitRules.map(({ sourceMatch, targetMatch, equal }) => ({
           source_matchers: spelled(sourceMatch),

@@ -182,8 +182,28 @@ function evaluateRouteCoverage(target: Target, { rules, clusters }: Alerts): Ver
     return problem(`no route sends sealwatch's alerts to the receiver ${someOf(names)}`, fix);
   if (critical.length > 0)
     return problem(`no route sends these critical alerts to sealwatch: ${someOf(critical)}`, fix);
+  const diverted = findDiverted(target, { rules, clusters }, added);
+  if (diverted.length > 0)
+    return warning(
+      `these critical alerts reach only sealwatch, and not the default receiver ${target.routing.root.receiver}: ${someOf(diverted)}`,
+      `end your routes with the last route of ${EXAMPLE}, and set its receiver to your pager`,
+    );
   const labels = Object.entries(added).map(([name, value]) => `${name}=${value}`);
   const count = lost.length === 0 ? "all" : `${rules.length - lost.length} of`;
   const proviso = labels.length === 0 ? "" : `, if Prometheus labels them ${labels.join(", ")}`;
   return ok(`it routes ${count} ${rules.length} alerts with a runbook to the receiver ${someOf(names)}${proviso}`);
+}
+
+/** Alertmanager uses its default receiver only for an alert that no route matches, and sealwatch pages no one. */
+function findDiverted({ routing, ours }: Target, { rules, clusters }: Alerts, added: Labels): readonly string[] {
+  const isOurs = (name: string): boolean => ours.some((each) => each.name === name);
+  const fallback = routing.receivers.find(({ name }) => name === routing.root.receiver);
+  if (fallback === undefined || fallback.integrations === 0 || isOurs(fallback.name)) return [];
+  const isDiverted = ({ alert, labels }: Rule, cluster: string): boolean =>
+    routesOf(routing.root, { ...added, ...labels, alertname: alert, vault_cluster: cluster } as Labels).every(
+      ({ receiver }) => isOurs(receiver),
+    );
+  return rules
+    .filter((rule) => rule.labels.severity === "critical" && clusters.some((cluster) => isDiverted(rule, cluster)))
+    .map(({ alert }) => alert);
 }
