@@ -123,7 +123,7 @@ describeWith(["prometheus", "alertmanager"], "doctor beside a real Prometheus an
       routes: [OTHERS[0], FIRST, TEST],
       says: /^problem alertmanager: no route sends these critical/u,
     },
-    { fault: "no last route", routes: [FIRST, TEST], says: /reach only sealwatch.* notes/u },
+    { fault: "no last route", routes: [FIRST, TEST], says: /reach only sealwatch.* pager/u },
     { fault: "no route", routes: OTHERS, says: /no route sends sealwatch's alerts/u },
     { fault: "no credentials", hook: { http_config: {} }, says: /sends no credentials/u },
     { fault: "no send_resolved", hook: { send_resolved: false }, says: /send_resolved/u },

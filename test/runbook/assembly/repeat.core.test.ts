@@ -74,7 +74,7 @@ steps:
     ];
     const gates = ["agreed", "rejected"].map((outcome) => ({ step: "save", outcome }));
     const expected = {
-      outcome: "resolved",
+      outcome: "stopped",
       gates,
       calls: ["vault.snapshot-save on vault-0"],
       failures: [{ step: "save", reason: "refused" }],
