@@ -19,7 +19,8 @@ steps:
     when: kind == "stop"
     remedy: { kind: stop, node: "${next.nodes}", outage: true, despite: [hanging-takeover] }
     manual:
-      - Nodes with old data serve old secrets, and can elect their own leader.
+      - { when: next.subject == "problem", say: "${next.advice}" }
+      - else: Nodes with old data serve old secrets, and can elect their own leader.
       - { only: kubernetes, say: "A pod cannot stay stopped: detach its old volume, and delete the pod." }
       - else: Run this on ${next.nodes}.
     commands: [{ only: kubernetes, run: "${deletePodCommand(next.nodes)}" }, { else: "${stopCommand(next.nodes)}" }]

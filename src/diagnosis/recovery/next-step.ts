@@ -1,3 +1,4 @@
+import { dataRolledBack } from "../problems/data-rolled-back.ts";
 import { applyConfiguration, failsElsewhere, fixCause, fixError, withSameCause } from "./causes.ts";
 import { buildContext, type RecoveryContext } from "./context.ts";
 import { hasEffect } from "./effects.ts";
@@ -13,6 +14,7 @@ const DONE: RecoveryStep = { kind: "done", nodes: [] };
 /** The first rule that returns a step decides. Rules that protect data come first, and then the least drastic steps. */
 const RULES: readonly Rule[] = [
   respectDecisions,
+  stopHolders,
   fixProblem("first"),
   questionRecovery,
   stopStaleMembers,
@@ -68,6 +70,15 @@ export function restartNeedsKmsTest(context: RecoveryContext): boolean {
 function respectDecisions({ seals, history }: RecoveryContext): RecoveryStep | undefined {
   if (seals.some(({ node }) => node === undefined)) return { kind: "stay-sealed", nodes: [] };
   return history.isAbandoned === true ? DONE : undefined;
+}
+
+/** A leader with old data overwrites the nodes that still have the lost writes. A pod cannot stay stopped. */
+function stopHolders({ problems, nodes, leader, isOnKubernetes }: RecoveryContext): RecoveryStep | undefined {
+  const { name: problem } = dataRolledBack;
+  const holders = problems.filter(({ name }) => name === problem).map(({ node }) => node);
+  if (isOnKubernetes || leader === undefined || holders.includes(leader)) return undefined;
+  const exposed = namesOf(nodes.filter(({ name, state }) => holders.includes(name) && state === "unsealed"));
+  return exposed.length === 0 ? undefined : { kind: "stop", nodes: exposed, subject: "problem", problem };
 }
 
 function fixProblem(order: RecoveryState["problems"][number]["order"]): Rule {

@@ -33,6 +33,7 @@ export type StepKind = (typeof STEP_KINDS)[number];
  * What a step is about, where its kind leaves that open:
  * - `wait` and `fix`: an `election`, a node's `startup`, `join` or `health`, the leader's test of the `kms`, or a `problem`.
  * - `inspect`: a `problem`, if the load balancer may be at fault instead of the nodes.
+ * - `stop`: a `problem`, if the nodes are stopped to protect their data.
  * - `fix`: also the `error` that the nodes report, or the `relapse` after a step that did not last.
  * - `start` and `ask-lost`: `quorum`, if the alternative is to go on without these nodes and their writes.
  * - `ask-lost`: `empty`, if the node runs without data, and people first try to make it join.

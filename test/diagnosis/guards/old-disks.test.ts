@@ -180,6 +180,15 @@ describe("an old disk of a member", () => {
     expect(findings(...states, states.at(-1))).toEqual([`data-rolled-back ${A}`]);
   });
 
+  it("has the node with the lost writes stopped first, and no guard objects", () => {
+    const takenOver = (holder) => after(...rebuilt(200), led(B, { election: 3, term: 8 }, holder, 155, 155));
+    const stop = { kind: "stop", nodes: [A], outage: true, begun: false };
+
+    expect(buildStatusView(takenOver(200)).next).toMatchObject({ nodes: [A], command: "systemctl stop vault" });
+    expect(objectToInstruction(takenOver(200), stop)).toBeUndefined();
+    expect(buildStatusView(takenOver("closed")).next.step).toBe("fix");
+  });
+
   it.each([
     ["a rebuild", rebuilt(100)],
     ["a rebuild without a token", [OLD, led(A, { election: 2, members: null }, 60, "unreached", "unreached")]],
