@@ -107,6 +107,7 @@ steps:
             summary: Restore the snapshot into it. Do not restart the node until the restore is done.
             manual:
               - Enter the temporary root token at the prompt. `-force` is needed because the snapshot has other keys.
+              - The command before the restore raises the raft index, so that no old disk can pass as up to date.
               - { only: shamir, say: The node then seals itself. }
               - "*Do not restart the node* until this step ends: the command returns before the restore is done."
             secrets: true
@@ -114,6 +115,7 @@ steps:
             commands:
               - unset VAULT_TOKEN BAO_TOKEN
               - ${program} login -no-print -address=${address}
+              - ${raiseIndexCommand(old_index)} -address=${address}
               - VAULT_CLIENT_TIMEOUT=1h ${program} operator raft snapshot restore -force -address=${address} ${file}
             watch:
               check: vault.restore-target
@@ -136,13 +138,13 @@ steps:
               - warning: Do not touch its data.
               - only: auto-unseal
                 say: It looks healthy, but still uses the temporary cluster's raft certificate, so other nodes may fail to join.
-              - else: Until it has restarted, it asks for one key share and rejects the right ones.
+              - else: Until it has restarted, it may ask for one key share, and reject the right ones.
             secrets: true
             commands:
               - { only: kubernetes, run: '${deletePodCommand(kube.stateful_set + "-0")}' }
               - else: ${stopCommand(inputs.node)}
             labels: { skip: It has already restarted }
-            ifSkipped: Without a restart after the restore, it rejects the old key shares, or other nodes cannot join.
+            ifSkipped: Without a restart after the restore, it may reject the old key shares, or other nodes may fail to join.
             watch:
               check: vault.restore-target
               with: { node: "${inputs.node}" }
@@ -188,3 +190,4 @@ names:
   kube: steps.kube
   unseals_itself: steps.seal.auto_unseal
   was_joined: lone_interrupted
+  old_index: "snapshot.served_index > snapshot.index ? snapshot.served_index : snapshot.index"

@@ -14,7 +14,7 @@ escalate: >-
   owner of the auto-unseal key. No snapshot can be opened without those keys.
 departs: >-
   The usual advice restores the newest file. Here each snapshot is verified first, and a corrupt one is skipped. The
-  node is also restarted after the restore: until then it rejects the right key shares, or other nodes may fail to join.
+  node is also restarted after the restore: until then it may reject the right key shares, or let no other node join.
   sealwatch never restores, and never sees a key or a root token.
 rollback: >-
   The snapshot is only read, so you can begin again with empty nodes. An old data directory that turns up is newer than

@@ -14,7 +14,7 @@ steps:
             say: Kubernetes starts `${inputs.node}` again.
           - elseWhen: unseals_itself || has(steps.halt_pod)
             say: Start `${inputs.node}` again.
-          - else: Restart `${inputs.node}`, or it rejects the right key shares.
+          - else: Restart `${inputs.node}`, or it may reject the right key shares.
           - only: auto-unseal
             say: Auto-unseal needs access to the KMS key from the time of the snapshot.
           - else: Then the holders of the key shares *from the time of the snapshot* each enter theirs at the prompt.

@@ -73,6 +73,7 @@ steps:
         title: Restore the snapshot into `${inputs.node}`
         manual:
           - First fetch `${inputs.snapshot}` from ${steps.?held.?place.orValue("where you keep it")}. Log in with the temporary root token, at the prompt.
+          - The command before the restore raises the raft index, so that no old disk can pass as up to date.
           - "*Do not stop the node* until this step has ended: the command returns before the restore is done."
           - only: auto-unseal
             say: The node stays unsealed.
@@ -83,6 +84,8 @@ steps:
           - { only: kubernetes, run: "kubectl cp ${inputs.snapshot} ${first_pod}:/tmp/restore.snap -n ${space}" }
           - { only: kubernetes, run: "kubectl exec -it ${first_pod} -n ${space} -- ${program} login" }
           - else: ${program} login -address=${address}
+          - { only: kubernetes, run: "kubectl exec ${first_pod} -n ${space} -- ${raiseIndexCommand(old_index)}" }
+          - else: ${raiseIndexCommand(old_index)} -address=${address}
           - only: kubernetes
             run: kubectl exec -it ${first_pod} -n ${space} -- ${program} operator raft snapshot restore -force /tmp/restore.snap
           - else: ${program} operator raft snapshot restore -force -address=${address} ${inputs.snapshot}
@@ -141,7 +144,8 @@ steps:
       - { only: kubernetes, run: "${deletePodCommand(inputs.node)}" }
       - else: ${stopCommand(inputs.node)}
     labels: { skip: It has restarted already }
-    ifSkipped: Without a restart after the restore, it rejects the old key shares, or other nodes cannot join.
+    ifSkipped: Without a restart after the restore, it may reject the old key shares, or other nodes may fail to join.
     watch: { check: vault.restore-target, with: *node, until: result.state == "silent", every: 1s }
 names:
+  old_index: steps.?held.?index.orValue(0)
   key_kind: 'unseals_itself ? "recovery" : "key"'

@@ -14,8 +14,8 @@ escalate: >-
   the snapshot: newer shares do not unseal it.
 departs: >-
   The usual advice is to start the old binary on the data as it is, which it may misread. Here it only starts empty, and
-  the only copy of any data is moved aside, not deleted. The restored node is also restarted. Until then, OpenBao keeps
-  the temporary cluster's threshold and refuses the right key shares, and with auto-unseal no node can join.
+  the only copy of any data is moved aside, not deleted. The restored node is also restarted. Until then, OpenBao can keep
+  the temporary cluster's threshold and refuse the right key shares, and with auto-unseal no node can join.
 rollback: >-
   With all nodes down, the data that you moved aside and the new binary can be put back. That loses every write since
   the restore, and is impossible once that data is deleted. On Kubernetes a standby's volume is deleted instead, because

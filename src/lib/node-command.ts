@@ -92,6 +92,7 @@ const BUILDERS = {
       ? `${binary} write -address=KMS_ADDRESS transit/encrypt/KEY plaintext=dGVzdA==`
       : (KMS_TESTS.get(seal) ?? ""),
   fix: ({ product }, fixes) => readFixes(fixes).map((fix) => renderFix(fix, product).command),
+  raiseIndex,
   deletePod,
   operator: switchOperator,
   ownerVersion: setOwnerVersion,
@@ -114,7 +115,8 @@ export const NODE_COMMANDS = Object.keys(BUILDERS) as readonly NodeCommand[];
 /**
  * What a person runs for these nodes, one command on each line. An unknown value is a placeholder in capitals.
  * `argument` is the version for the commands that install or check one, the JSON for `peers`,
- * the seal's type for `kmsTest`, the fixes for `fix`, `stop` or `resume` for `operator`, and the replicas for `scale`.
+ * the seal's type for `kmsTest`, the fixes for `fix`, `stop` or `resume` for `operator`, the replicas for `scale`,
+ * and the old cluster's last known raft index for `raiseIndex`.
  */
 export function nodeCommand(
   name: NodeCommand,
@@ -132,6 +134,32 @@ function callNode({ inPod, namespace, pod, binary, address }: Target, subcommand
   return inPod
     ? `kubectl exec -it -n ${namespace} ${pod} -- ${binary} ${subcommand}`
     : `${binary} ${subcommand} -address=${address}`;
+}
+
+/** A day of more than 1,000 writes a second. A larger gap would blur Vault's index gauges, which have seven digits. */
+const INDEX_GAP = 100_000_000;
+
+/**
+ * A restore continues the raft log after the higher of the node's index and the snapshot's. So the temporary cluster
+ * restores its own data under an index that no old disk has reached, and the real snapshot stays as it is. Raft then
+ * replaces an old disk's data, instead of taking its entries for the new ones. The caller appends the CLI's options.
+ */
+function raiseIndex({ binary }: Target, oldIndex: string): string {
+  const index = /^\d+$/u.test(oldIndex) ? Number(oldIndex) + INDEX_GAP : "NUMBER";
+  const repack = [
+    'cd "$d"',
+    "tar -xzf own.snap state.bin",
+    `tar -xzOf own.snap meta.json | sed "s/\\"Index\\":[0-9]*/\\"Index\\":${index}/" > meta.json`,
+    "sha256sum meta.json state.bin > SHA256SUMS",
+    "tar -czf raised.snap meta.json state.bin SHA256SUMS",
+  ];
+  const script = [
+    "d=$(mktemp -d)",
+    `${binary} operator raft snapshot save "$@" "$d/own.snap"`,
+    `(${repack.join(" && ")})`,
+    `${binary} operator raft snapshot restore -force "$@" "$d/raised.snap"`,
+  ];
+  return `sh -c ${shellWord(script.join(" && "))} raise-index`;
 }
 
 function deletePod(target: Target): string {

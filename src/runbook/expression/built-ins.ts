@@ -68,6 +68,11 @@ export const BUILT_IN_FUNCTIONS = {
     summary: "Moves a stopped server's data aside, and unpacks the last archive.",
   },
   peersCommand: { usage: "peersCommand(nodes, json)", summary: "Writes `raft/peers.json` in `raftPath`." },
+  raiseIndexCommand: {
+    usage: "raiseIndexCommand(index)",
+    summary:
+      "Raises a temporary cluster's raft index far above this one, before a restore. Append the CLI's options, such as `-address`.",
+  },
   kmsTestCommand: {
     usage: "kmsTestCommand(node, seal)",
     summary: "Tries the key of this type of KMS; empty if no command is known.",

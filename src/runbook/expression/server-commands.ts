@@ -21,6 +21,7 @@ const WITH_ARGUMENT: ReadonlySet<NodeCommand> = new Set([
 /** The commands that take no node, with the type of their only argument. */
 const WITHOUT_NODE: Partial<Record<NodeCommand, readonly string[]>> = {
   scale: ["int"],
+  raiseIndex: ["int"],
   operator: ["string"],
   ownerVersion: ["string"],
   image: ["string"],

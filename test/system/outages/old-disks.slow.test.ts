@@ -159,6 +159,44 @@ describeOnBoth(["vault", "openbao"], "old disks that return as members", (produc
     expect(await findings(fixture)).toEqual([`data-rolled-back ${a.name}`]);
   });
 
+  it.each([
+    { disks: "the same term and fewer entries", old: { elections: 1, writes: 60 }, writes: 200 },
+    { disks: "the same term and more entries", old: { elections: 1, writes: 120 }, writes: 20 },
+    { disks: "a lower term", old: { elections: 0, writes: 60 }, writes: 20 },
+  ])("after a raised index, with $disks: get the new data, and lose no write", async ({ old, writes }) => {
+    await using fixture = await start(product);
+    const { cluster } = fixture;
+    const [a, b, c] = cluster.nodes;
+    await rebuild(cluster, { old, writes, observe: fixture.scrape, raisesIndex: true });
+
+    await startOnOldDisks([b, c]);
+    for (const node of [b, c]) await node.unseal();
+    await waitForSameIndex(cluster);
+    for (const node of [b, c]) await restart(node);
+    await waitUntilSettled(cluster);
+    await a.kill();
+
+    expect(await countNew(cluster)).toBe(writes);
+    expect(await findings(fixture)).toEqual([]);
+  });
+
+  it("after a raised index, with a higher term: page however much is written and restarted unseen", async () => {
+    await using fixture = await start(product);
+    const { cluster } = fixture;
+    const [a, b, c] = cluster.nodes;
+    const old = { elections: 4, writes: 20 };
+    await rebuild(cluster, { old, writes: 20, observe: fixture.scrape, raisesIndex: true });
+
+    await a.kill();
+    await startOnOldDisks([b, c]);
+    for (const node of [b, c]) await node.unseal();
+    await repeat(300, async (turn) => await write(cluster, `kv/later-${turn}`, { kept: "yes" }));
+    for (const node of [b, c]) await restart(node);
+
+    expect(await countNew(cluster)).toBe(0);
+    expect(await findings(fixture)).toEqual([`data-rolled-back ${a.name}`]);
+  });
+
   it("under new node ids: cannot stand for election", async () => {
     await using cluster = await openBaoForTest({ product, nodes: 3, tls: false, multiplier: 2 });
     const [a, b, c] = cluster.nodes;

@@ -4,8 +4,9 @@ import { join } from "node:path";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { dataDirectory } from "../../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
+import { nodeCommand } from "../../../src/lib/node-command.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { editConfig, forceRestore, repeat, restart, saveSnapshot, write } from "./operator.ts";
+import { editConfig, forceRestore, repeat, restart, runAs, saveSnapshot, write } from "./operator.ts";
 
 export function oldDisk({ directory }: OpenBaoNode): string {
   return join(directory, "old-disk");
@@ -57,6 +58,8 @@ export type RebuildOptions = {
   readonly observe: () => Promise<unknown>;
   /** The nodes that rejoin get new ids in their configuration. */
   readonly hasNewIds?: boolean;
+  /** The temporary cluster's raft index is raised before the restore, with the command that the runbooks print. */
+  readonly raisesIndex?: boolean;
 };
 
 /** Rebuilds the cluster on its first node by hand. Every node keeps its old disk, id and address. */
@@ -71,7 +74,7 @@ export async function rebuild(cluster: OpenBaoCluster, options: RebuildOptions):
   await observe();
   for (const node of cluster.nodes) await node.kill();
   for (const node of cluster.nodes) await putDiskAside(node);
-  await restoreInto(cluster, first, file);
+  await restoreInto(cluster, first, file, options);
   await observe();
   for (const node of others) {
     if (hasNewIds) await editConfig(node, (text) => text.replace('node_id = "', 'node_id = "new-'));
@@ -82,11 +85,15 @@ export async function rebuild(cluster: OpenBaoCluster, options: RebuildOptions):
   await observe();
 }
 
-async function restoreInto(cluster: OpenBaoCluster, node: OpenBaoNode, file: string): Promise<void> {
+async function restoreInto(cluster: OpenBaoCluster, node: OpenBaoNode, file: string, options: RebuildOptions) {
   await node.start();
   const { body } = await cluster.call(node, "PUT", "sys/init", { secret_shares: 1, secret_threshold: 1 }, "");
   const { keys, root_token: token } = body as { keys: [string]; root_token: string };
   await node.unsealWith(keys[0]);
+  if (options.raisesIndex === true) {
+    const { address } = await cluster.activeNode();
+    await runAs(cluster, token, `${nodeCommand("raiseIndex", [], cluster, "0")} -address=${address}`);
+  }
   await waitFor("the restore", async () => await forceRestore(cluster, token, file).then(() => true));
   await waitFor("the restored node to seal itself", async () => {
     const { statusCode } = await cluster.call(node, "GET", "sys/health", undefined, "");

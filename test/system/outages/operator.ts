@@ -1,7 +1,7 @@
 /* What people do to their cluster by hand, correctly or by mistake. */
 import { execFile } from "node:child_process";
-import { readFile, writeFile } from "node:fs/promises";
-import { dirname } from "node:path";
+import { mkdtemp, readFile, symlink, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { configFile } from "../../../src/demo/openbao/server-node.ts";
@@ -94,4 +94,19 @@ async function snapshot(cluster: OpenBaoCluster, token: string, args: readonly s
   const { address, directory } = await cluster.activeNode();
   const env = { HOME: directory, VAULT_ADDR: address, VAULT_CACERT: cluster.caFile, VAULT_TOKEN: token };
   return await promisify(execFile)(requireBinary(cluster.product), ["operator", "raft", "snapshot", ...args], { env });
+}
+
+/** Gives a line to a shell that has the cluster's program and this token. */
+export async function runAs(cluster: OpenBaoCluster, token: string, line: string): Promise<void> {
+  const { directory } = await cluster.activeNode();
+  const bin = await mkdtemp(join(directory, "bin-"));
+  await symlink(requireBinary(cluster.product), join(bin, cluster.product === "vault" ? "vault" : "bao"));
+  const env = {
+    PATH: `${bin}:/usr/bin:/bin`,
+    HOME: bin,
+    TMPDIR: bin,
+    VAULT_CACERT: cluster.caFile,
+    VAULT_TOKEN: token,
+  };
+  await promisify(execFile)("sh", ["-c", line], { env });
 }

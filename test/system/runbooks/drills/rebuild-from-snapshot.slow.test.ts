@@ -25,6 +25,7 @@ import {
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
+import { lowestIndex } from "./rollback-steps.ts";
 import { saidIn } from "./upgrade-steps.ts";
 
 jest.setTimeout(400_000);
@@ -309,7 +310,8 @@ function wrongSharesFirst({ cluster }: DrillFixture, shell: OperatorShell, hands
   };
   return {
     halt: async (moment) => {
-      expect(await tryBoth(`${programOf(cluster)} operator unseal -address=${first.address}`)).toEqual([true, true]);
+      await tryBoth(`${programOf(cluster)} operator unseal -address=${first.address}`);
+      expect(await sealOf(cluster, first)).toMatchObject({ sealed: true });
       await systemctl(commandsOf(moment)[0], cluster, first);
     },
     reopen: async (moment) => {
@@ -395,6 +397,7 @@ async function expectRebuilt(cluster: OpenBaoCluster, { clusterId, client, revok
   expect(await read("before", client)).toMatchObject({ body: { data: { value: 1 } } });
   const others = [await read("after", client), await read("before", later), await read("before", revoked)];
   expect(others.map(({ statusCode }) => statusCode)).toEqual([404, 403, 200]);
+  expect(await lowestIndex(cluster)).toBeGreaterThan(100_000_000);
   for (const { name } of cluster.nodes) expect((await healthOf(cluster, name)).cluster_id).toBe(clusterId);
   expect(await cluster.call(active, "GET", "sys/storage/raft/configuration")).toMatchObject({
     body: { data: { config: { servers: [{ voter: true }, { voter: true }, { voter: true }] } } },

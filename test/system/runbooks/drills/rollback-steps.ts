@@ -4,7 +4,10 @@ import { promisify } from "node:util";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../../support/binaries.ts";
+import { runAs } from "../../outages/operator.ts";
 import type { DrillFixture } from "./drill-fixture.ts";
+import { commandsOf } from "./operator-shell.ts";
+import type { StepContext } from "./run-drill.ts";
 
 /** The snapshot from before the upgrade. */
 export const NAME = "before.snap";
@@ -45,6 +48,22 @@ export async function bao(
     HOME: fixture.directory,
   };
   await promisify(execFile)(requireBinary(`${fixture.cluster.product}-previous`), args, { env });
+}
+
+/** Runs the step's command that raises the raft index. There is no kubelet, so a pod's command runs here. */
+export async function raiseIndex(moment: StepContext, node: OpenBaoNode, token: string): Promise<void> {
+  const line = commandsOf(moment).find((command) => command.includes("raise-index")) ?? "false";
+  await runAs(
+    moment.fixture.cluster,
+    token,
+    line.replace(/^kubectl exec \S+ -n \S+ --/u, `VAULT_ADDR=${node.address}`),
+  );
+}
+
+/** The lowest raft index that a node has applied. */
+export async function lowestIndex(cluster: OpenBaoCluster): Promise<number> {
+  const responses = await Promise.all(cluster.nodes.map(async (node) => await cluster.call(node, "GET", "sys/leader")));
+  return Math.min(...responses.map(({ body }) => (body as { raft_applied_index: number }).raft_applied_index));
 }
 
 export async function write(cluster: OpenBaoCluster, name: string, value: number): Promise<void> {

@@ -16,7 +16,19 @@ import { runKubectl } from "./kubectl.ts";
 import type { KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
-import { backup, bao, joined, led, NAME, read, saveSnapshot, versionsOf, write } from "./rollback-steps.ts";
+import {
+  backup,
+  bao,
+  joined,
+  led,
+  lowestIndex,
+  raiseIndex,
+  NAME,
+  read,
+  saveSnapshot,
+  versionsOf,
+  write,
+} from "./rollback-steps.ts";
 import { standbysOf } from "./inspect.ts";
 import { VERSIONS } from "./upgrade-steps.ts";
 import { countEvictions, newImageOf, recreatePod, SEALS, startOldPods } from "./upgrade-pods.ts";
@@ -101,10 +113,11 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
         scale_to_one: approvedBy("bob"),
         first: seenByTheRun,
         throw_away: fixedBy(async () => (root = await initialise(cluster, isShamir))),
-        restore: fixedBy(async () => {
+        restore: async (moment) => {
           await led(cluster, first);
+          await raiseIndex(moment, first, root);
           await bao(fixture, first, ["operator", "raft", "snapshot", "restore", "-force", backup(fixture)], root);
-        }),
+        },
         halt_pod: approvedBy("bob", "carol"),
         start_pod: approvedBy("bob"),
         reopen: fixedBy(async () => {
@@ -123,6 +136,7 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+    expect(await lowestIndex(cluster)).toBeGreaterThan(100_000_000);
     expect(await versionsOf(cluster)).toEqual([OLD, OLD, OLD]);
     const active = await cluster.activeNode();
     expect([await read(cluster, active, "before"), await read(cluster, active, "after")]).toEqual([1, undefined]);

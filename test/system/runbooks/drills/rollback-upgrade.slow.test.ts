@@ -11,7 +11,20 @@ import { answeredBy, runDrill, doneBy, fixedBy, waitForRun, type Script } from "
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
-import { backup, bao, identityOf, joined, led, NAME, read, saveSnapshot, versionsOf, write } from "./rollback-steps.ts";
+import {
+  backup,
+  bao,
+  identityOf,
+  joined,
+  led,
+  lowestIndex,
+  raiseIndex,
+  NAME,
+  read,
+  saveSnapshot,
+  versionsOf,
+  write,
+} from "./rollback-steps.ts";
 import { OFFERED, saidIn, startedNew, VERSIONS } from "./upgrade-steps.ts";
 
 jest.setTimeout(300_000);
@@ -102,15 +115,16 @@ describeOnBoth(
             throwAway = { root: made.root_token, share: made.keys_base64[0] ?? "" };
             await first.unsealWith(throwAway.share);
           }),
-          restore: fixedBy(async () => {
+          restore: async (moment) => {
             await led(cluster, first);
+            await raiseIndex(moment, first, throwAway.root);
             await bao(
               fixture,
               first,
               ["operator", "raft", "snapshot", "restore", "-force", backup(fixture)],
               throwAway.root,
             );
-          }),
+          },
           reopen: fixedBy(async () => {
             // As the runbook warns, the correct key share is refused until the node has restarted.
             const { statusCode } = await cluster.call(first, "PUT", "sys/unseal", { key: cluster.unsealKeys[0] }, "");
@@ -134,6 +148,7 @@ describeOnBoth(
       );
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+      expect(await lowestIndex(cluster)).toBeGreaterThan(100_000_000);
       expect(await versionsOf(cluster)).toEqual([OLD, OLD, OLD]);
       const active = await cluster.activeNode();
       expect(await identityOf(active, cluster)).toBe(identity);
