@@ -5,7 +5,7 @@ groups:
       - alert: SealwatchMisconfigured
         # A cluster that is left out has no series, so no other rule can fire for it. This says so.
         # It has no label `runbook`: what is wrong is a file of sealwatch's own, and the runbook that is broken may be the one that is needed.
-        # A reload refuses a configuration as a whole and names no part; the next start would leave the wrong part out.
+        # A refused reload names no part, except in `access`; the next start would leave the wrong part out.
         expr: |
           max by (part) (sealwatch_misconfigured) == 1
           or

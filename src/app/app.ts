@@ -2,12 +2,14 @@ import { openWebAccess } from "../config/watch-web-config.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
 import { startSubsystems, startScheduler, syncSnapshotAgents, rerenderAlerts } from "./start-subsystems.ts";
+import { announceConfigErrors } from "./announce-config.ts";
 import type { Core } from "./core.ts";
 import { createLazyRunService } from "./lazy-runs.ts";
 import type { ConfigSettings } from "./load-settings.ts";
 import { startLogs } from "./logs-subsystem.ts";
 import type { SubsystemStatus } from "./subsystems.ts";
 import { createReloadable } from "./reload.ts";
+import { endRevokedSessions } from "./sessions-subsystem.ts";
 import { createSlackRouter, startServer } from "./start-server.ts";
 import { holderName, systemClock } from "./system.ts";
 import { applyConfig, openMonitoring, type ServeFlags } from "./monitoring.ts";
@@ -26,7 +28,7 @@ export type App = {
   readonly parts: () => readonly SubsystemStatus[];
   /** Resolves when every subsystem has been ready once. */
   readonly ready: () => Promise<ReadyApp>;
-  /** Reloads the configuration and the runbooks; an invalid file changes nothing. */
+  /** Reloads the configuration and the runbooks; returns whether all files were valid. */
   readonly reload: () => Promise<boolean>;
   /** Stops accepting work, suspends the runs, flushes messages and closes the store. */
   readonly stop: () => Promise<void>;
@@ -70,6 +72,8 @@ async function start({ settings, env, logger, flags }: AppOptions, cleanup: Clea
     startScheduler(context);
     syncSnapshotAgents(context);
     startLogs(context);
+    await endRevokedSessions(context);
+    await announceConfigErrors(context);
     await rerenderAlerts({ alerts: store.store.alerts, slack: bot.slack, logger });
     return isGood;
   };

@@ -6,6 +6,7 @@ import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import { createNoteWriter } from "../incidents/read-incidents.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Role } from "../people/access/person.ts";
+import { SESSION_KEYS } from "../people/identity/session-records.ts";
 import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import type { Declarations } from "../runbook/scope.ts";
@@ -128,6 +129,7 @@ export function openRuns(
       env,
       logger,
       keepsUnreadGroups: rereadConfig !== undefined,
+      whyRevoked: async (session: string) => await records.get(SESSION_KEYS.revoked(session)),
     };
     return { people: await identifyAgain(sources, persons), breakGlassRole: breakGlassRoleIn(access), team: access };
   };

@@ -13,7 +13,7 @@ import { createOnCall } from "../people/lookup/on-call.ts";
 import { createPeople, type People } from "../people/lookup/people.ts";
 import { monotonicClock, systemClock } from "./system.ts";
 
-type OpenPeopleOptions = Pick<Sources, "keepsUnreadGroups"> & {
+type OpenPeopleOptions = Pick<Sources, "keepsUnreadGroups" | "whyRevoked"> & {
   /** The current configuration: `access` follows reloads. */
   readonly config: () => Config;
   readonly env: Readonly<Record<string, string | undefined>>;

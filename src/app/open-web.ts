@@ -65,6 +65,7 @@ export async function openWeb(context: WebContext, address: string): Promise<Ope
       site,
       findShortage: (run) => shortagesOf(run, registryFor(config.calls).actions, reloadable.config.current().access)[0],
       leftOut: reloadable.leftOut,
+      refusedReload: reloadable.refused,
       errors,
       timers: systemTimers,
       logger,

@@ -1,10 +1,12 @@
 import type { WatchedWebConfig } from "../config/watch-web-config.ts";
-import { createReloadableConfig } from "../config/load.ts";
+import { createReloadableConfig, type ReloadableConfig } from "../config/reload.ts";
 import type { Config } from "../config/schema.ts";
+import type { Timestamp } from "../lib/clock.ts";
 import type { LastGood } from "../lib/document/last-good.ts";
-import { formatFinding, type SkippedConfigPart } from "../lib/finding.ts";
+import { formatFinding, type Finding, type SkippedConfigPart } from "../lib/finding.ts";
 import { canonicalJson, type Json } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
+import type { RefusedReload } from "../lib/refused-reload.ts";
 import type { BrokenRunbook } from "../runbook/broken-runbook.ts";
 import { createCurrentCatalog, type CurrentCatalog } from "../runbook/catalog/current.ts";
 import type { ConfigSettings } from "./load-settings.ts";
@@ -29,18 +31,19 @@ const RELOADABLE: readonly string[] = [
   "schedule",
 ];
 
-/** The settings of the running server. An invalid file never replaces a valid one. */
+/** The settings of the running server. Of an invalid configuration, a reload applies only `access`. */
 export type Reloadable = {
   readonly config: LastGood<Config>;
   readonly runbooks: CurrentCatalog;
   /** Undefined without a web configuration (no TLS, no logins). It also reloads itself when its files change. */
   readonly web: WatchedWebConfig | undefined;
-  /** Parts of the configuration that were invalid at the start and are not in use. */
+  /** Parts of the configuration that are invalid and not in use. */
   readonly leftOut: () => readonly SkippedConfigPart[];
   /** Reloads everything, logs what is wrong, and returns whether all was valid. */
   readonly reload: () => Promise<boolean>;
   /** The errors of the last reload, one per line. */
   readonly problems: () => readonly string[];
+  readonly refused: () => RefusedReload | undefined;
 };
 
 /** The runbooks are not loaded before the first `runbooks.reload()`. */
@@ -64,6 +67,9 @@ export function createReloadable(
     clock: systemClock,
   });
   logLeftOut(leftOut, logger);
+  let refusedAt: Timestamp | undefined;
+  const findings = (): readonly Finding[] =>
+    [config, runbooks, ...(web === undefined ? [] : [web])].flatMap((part) => part.status().findings);
   return {
     config,
     runbooks,
@@ -73,17 +79,34 @@ export function createReloadable(
       const isGood = await reloadConfig(config, logger);
       // A corrected part that is not reloadable stays left out until a restart.
       if (isGood) leftOut = leftOut.filter(({ section }) => !RELOADABLE.includes(section));
+      const ofAccess = config.accessLeftOut();
+      if (ofAccess !== undefined) leftOut = [...leftOut.filter(({ section }) => section !== "access"), ...ofAccess];
+      logLeftOut(ofAccess ?? [], logger);
       const results = [isGood, await reloadRunbooks(runbooks, logger)];
       // This logs its own result, because it also reloads by itself.
       if (web !== undefined) results.push((await web.reload()).ok);
       warnOfRestart(settings.config, config.current(), logger);
-      return results.every(Boolean);
+      refusedAt = results.every(Boolean) ? undefined : systemClock.now();
+      return refusedAt === undefined;
     },
-    problems: () =>
-      [config, runbooks, ...(web === undefined ? [] : [web])].flatMap((part) =>
-        part.status().findings.map(formatFinding),
-      ),
+    problems: () => findings().map(formatFinding),
+    refused: () =>
+      refusedAt === undefined || findings().length === 0
+        ? undefined
+        : { at: refusedAt, effect: describeEffect(config), findings: findings() },
   };
+}
+
+export const WITHOUT_INVALID_ENTRIES =
+  "Parts of the section `access` are invalid and give no rights, so some people may have lost their role.";
+
+function describeEffect({ status, accessLeftOut }: ReloadableConfig): string {
+  if (status().successful) return "The configuration was applied. Another file is invalid, and its changes were not.";
+  const ofAccess = accessLeftOut();
+  if (ofAccess === undefined)
+    return "The previous configuration stays in use. Anyone whom this edit was meant to revoke still has access.";
+  const applied = "The previous configuration stays in use, but the changes to people and groups were applied.";
+  return ofAccess.length === 0 ? applied : `${applied} ${WITHOUT_INVALID_ENTRIES}`;
 }
 
 async function reloadConfig(config: LastGood<Config>, logger: Logger): Promise<boolean> {

@@ -12,12 +12,14 @@ import type { AlertStore } from "../runs/runner/ports.ts";
 import { createFileWatch } from "../runs/store/sqlite/check-file.ts";
 import type { SlackBotConfig } from "../slack/bot.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
+import { announceConfigErrors } from "./announce-config.ts";
 import { historySubsystem } from "./history-subsystem.ts";
 import { startLogs } from "./logs-subsystem.ts";
 import { openStore } from "./open-store.ts";
 import type { Subsystem } from "./subsystems.ts";
 import { pruningSubsystem } from "./pruning-subsystem.ts";
 import { logRunbooks } from "./reload.ts";
+import { sessionsSubsystem } from "./sessions-subsystem.ts";
 import type { ServerContext } from "./start-server.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import { watchSubsystem } from "./watch-subsystem.ts";
@@ -38,6 +40,7 @@ export function startSubsystems(options: SubsystemContext): void {
   parts.begin(runbooksSubsystem(options));
   parts.begin(runsSubsystem(options));
   if (config.slack !== undefined) parts.begin(slackSubsystem(options));
+  if (config.signIn !== undefined) parts.begin(sessionsSubsystem(options));
   parts.begin(watchSubsystem(options));
   parts.begin(historySubsystem(options));
   const afterMs = config.store.pruneAfter;
@@ -194,6 +197,7 @@ function slackSubsystem(options: SubsystemContext): Subsystem {
         await bot.slack?.stop();
         await start(signal);
       }
+      await announceConfigErrors(options);
       const why = bot.slack?.error();
       if (why === undefined) return;
       throw new FailureError({ reason: "unreachable", retryable: true, message: `cannot use Slack: ${why}` });

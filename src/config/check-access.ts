@@ -7,7 +7,10 @@ import { checkSignIn } from "./check-sign-in.ts";
 import type { Config } from "./schema.ts";
 import type { Access, GroupEntry, PersonEntry } from "./sections/access.ts";
 
-/** Refuses people and groups that can never have a role, and people who could appear under two ids and vote twice. */
+/**
+ * Refuses unknown names, and people who could appear under two ids and vote twice. What revoking a person leaves behind,
+ * such as an empty group, is only a warning.
+ */
 export function checkAccess(config: Config): readonly ConfigProblem[] {
   const { access } = config;
   return [
@@ -25,9 +28,6 @@ function checkPerson(person: PersonEntry, path: DocumentPath, config: Config): r
   const surface = SURFACES.find((prefix) => name.startsWith(`${prefix}:`));
   return [
     ...groups.flatMap((group, at) => unknownName("group", group, [...path, "groups", at], access.groups)),
-    ...(mayHoldARole(person, access)
-      ? []
-      : [configError([...path, "name"], "no-role", `"${name}" can never have a role: give \`role\`, or a group`)]),
     ...(oidc === undefined || oidc === NOBODY || access.oidc !== undefined || signIn?.proxy !== undefined
       ? []
       : [configError([...path, "oidc"], "no-issuer", "no issuer of ID tokens is configured: add `access.oidc`")]),
@@ -42,7 +42,7 @@ function checkPerson(person: PersonEntry, path: DocumentPath, config: Config): r
         ]),
     ...(person.tokenExpires !== undefined && person.token === undefined
       ? [
-          configError(
+          configWarning(
             [...path, "tokenExpires"],
             "choice",
             "only a personal token can expire: give `token`, or remove this",
@@ -80,18 +80,6 @@ function checkIds(person: PersonEntry, path: DocumentPath, access: Access): read
   return [configError([...path, "name"], "two-ids", `${why}: give \`${key}\`, or \`${key}: ${NOBODY}\``)];
 }
 
-function mayHoldARole({ name, role, slack, oidc, email, groups: own }: PersonEntry, { groups }: Access): boolean {
-  if (role !== undefined) return true;
-  return groups.some(
-    (group) =>
-      own.includes(group.name) ||
-      group.people.includes(name) ||
-      (group.slackUserGroup !== undefined && slack !== undefined) ||
-      (group.onCall !== undefined && email !== undefined) ||
-      (group.claim !== undefined && oidc !== undefined),
-  );
-}
-
 function checkGroup(
   group: GroupEntry,
   path: DocumentPath,
@@ -104,7 +92,7 @@ function checkGroup(
     ...people.flatMap((person, at) => unknownName("person", person, [...path, "people", at], access.people)),
     ...(isEmpty
       ? [
-          configError(
+          configWarning(
             path,
             "empty-group",
             "this group can have no members: give `people`, `slackUserGroup`, `claim` or `onCall`",
@@ -126,18 +114,24 @@ function checkOnCall({ onCall }: GroupEntry, path: DocumentPath, { people }: Acc
     return [configError([...path, "url"], "unprotected-schedule", "it must use https, except on loopback")];
   if (onCall === undefined || people.some(({ email }) => email !== undefined)) return [];
   return [
-    configError(path, "empty-group", "a schedule names people by e-mail address: give them `email` under `people`"),
+    configWarning(path, "empty-group", "a schedule names people by e-mail address: give them `email` under `people`"),
   ];
 }
 
 function checkBreakGlass({ breakGlass, people, groups }: Access): readonly ConfigProblem[] {
   const { enabled, role } = breakGlass;
   if (!enabled || [...people, ...groups].some((held) => covers(held.role, role))) return [];
-  return [configError(["access", "breakGlass"], "no-role", `no person or group has the role ${role}: give it to one`)];
+  return [
+    configWarning(["access", "breakGlass"], "no-role", `no person or group has the role ${role}: give it to one`),
+  ];
 }
 
 function checkIssuer({ oidc }: Access): readonly ConfigProblem[] {
   if (oidc === undefined || isProtectedAddress(oidc.issuer)) return [];
   const why = "the issuer must use https, except on loopback: over http, anyone in between could forge ID tokens";
   return [configError(["access", "oidc", "issuer"], "unprotected-issuer", why)];
+}
+
+function configWarning(path: DocumentPath, rule: string, message: string): ConfigProblem {
+  return { path, rule, severity: "warning", message };
 }

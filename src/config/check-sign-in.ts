@@ -10,16 +10,12 @@ export function checkSignIn(config: Config): readonly ConfigProblem[] {
   const { oidc, proxy } = signIn;
   if (oidc !== undefined && proxy !== undefined)
     return [configError(["signIn"], "choice", "people sign in in one way: give either `oidc` or `proxy`")];
-  if ((oidc ?? proxy ?? access.people.find(({ token }) => token !== undefined)) === undefined)
-    return [
-      configError(
-        ["signIn"],
-        "no-sign-in",
-        "no one can sign in: give either `oidc` or `proxy`, or give people a `token`",
-      ),
-    ];
+  const message = "no one can sign in: give either `oidc` or `proxy`, or give people a `token`";
+  // Only a warning, because the last person with a token may have been revoked.
+  const noWayIn: ConfigProblem = { path: ["signIn"], rule: "no-sign-in", severity: "warning", message };
   const noIssuer = "the issuer and the client id are missing: add `access.oidc`";
   return [
+    ...((oidc ?? proxy ?? access.people.find(({ token }) => token !== undefined)) === undefined ? [noWayIn] : []),
     ...checkPublicUrl(config),
     ...(oidc !== undefined && access.oidc === undefined
       ? [configError(["signIn", "oidc"], "no-issuer", noIssuer)]

@@ -1,5 +1,3 @@
-import type { Clock } from "../lib/clock.ts";
-import { keepLastGood, type LastGood } from "../lib/document/last-good.ts";
 import { readDocument, sortFindings, unreadableFile } from "../lib/document/read-document.ts";
 import { errorCode } from "../lib/failure.ts";
 import { readPersonalToken } from "../lib/files/read-secret.ts";
@@ -23,7 +21,7 @@ import { findPartialConfig, type PartialConfig } from "./partial-config.ts";
 import { findDroppedUserinfo, USERINFO_IGNORED } from "./userinfo.ts";
 
 /** Only this folder reads `env`. The readers default to the disk. */
-type ConfigSource = {
+export type ConfigSource = {
   readonly file: string;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly readers?: ConfigReaders;
@@ -166,22 +164,4 @@ export function allFindings(loading: ConfigLoadResult): readonly Finding[] {
   if (loading.ok) return loading.warnings;
   const all = [...loading.findings, ...(loading.rest?.warnings ?? [])];
   return [...new Map(all.map((finding) => [formatFinding(finding), finding])).values()];
-}
-
-/** A reload with errors keeps the last good configuration and reports the errors in the status. */
-export function createReloadableConfig(options: {
-  readonly first: Config;
-  readonly source: ConfigSource;
-  readonly clock: Clock;
-  /** The errors of the file, if `first` is only its usable part. */
-  readonly findings?: readonly Finding[];
-}): LastGood<Config> {
-  const { first, source, clock, findings = [] } = options;
-  const load = async () => {
-    const loading = await loadConfig(source);
-    return loading.ok
-      ? { ok: true as const, value: loading.config }
-      : { ok: false as const, findings: loading.findings };
-  };
-  return keepLastGood({ first, load, clock, begun: { successful: findings.length === 0, findings } });
 }

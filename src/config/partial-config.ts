@@ -1,11 +1,22 @@
+import type { z } from "zod";
 import { explainIssue, type DocumentProblem } from "../lib/document/explain-issue.ts";
 import { parseYaml } from "../lib/document/parse-yaml.ts";
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { findSecretsInText, sortFindings } from "../lib/document/read-document.ts";
 import { valueAt } from "../lib/document/schema-at.ts";
 import type { Finding, SkippedConfigPart } from "../lib/finding.ts";
+import { isRecord } from "../lib/json.ts";
 import { nearest } from "../lib/nearest.ts";
 import { redact } from "../lib/secret.ts";
+import {
+  findNamesakes,
+  isAccessEntry,
+  isSameIssuer,
+  keepUnlistedOut,
+  nameAccessPart,
+  onlyAccess,
+  replaceBrokenEntries,
+} from "./access-entries.ts";
 import type { ConfigProblem } from "./check-config.ts";
 import { Config } from "./schema.ts";
 import { chooseSecretSource } from "./sections/values.ts";
@@ -25,9 +36,8 @@ type ValidateConfig = (
 
 /**
  * The parts that sealwatch can run without, smallest first; `*` is any item. Everything else identifies or protects the
- * service (`listen`, `store`, `signIn`, `exporter.webConfigFile`), and an error there prevents the start. `access` is only ever
- * left out AS A WHOLE, which gives no one a role: half a list could keep a role that was revoked, or give one person
- * two votes.
+ * service (`listen`, `store`, `signIn`, `exporter.webConfigFile`), and an error there prevents the start. Each default in
+ * `access` grants the least, so leaving out a part of it gives no one a right.
  */
 const OPTIONAL: readonly (readonly string[])[] = [
   ["clusters", "*", "backups", "*"],
@@ -64,6 +74,11 @@ const OPTIONAL: readonly (readonly string[])[] = [
   ["auditLog", "sensitivePaths", "*"],
   ["auditLog"],
   ["investigations"],
+  ["access", "people", "*", "groups", "*"],
+  ["access", "groups", "*", "people", "*"],
+  ["access", "people", "*"],
+  ["access", "groups", "*"],
+  ["access", "*"],
   ["access"],
   ["runbooks"],
   ["externalUrl"],
@@ -72,6 +87,12 @@ const OPTIONAL: readonly (readonly string[])[] = [
 
 /** Files and variables are read on use and may appear later, so these rules never cause a part to be left out. */
 const RULES_FOR_LATER: readonly string[] = ["unreadable-secret", "unreadable-file", "unusable-store"];
+
+/**
+ * An entry of `access` with one of these errors stays, because one edit can cause them in every entry. An account
+ * without its service grants nothing, and each vote is checked for second ids anyway.
+ */
+const HARMLESS_IN_ACCESS: readonly string[] = ["no-issuer", "no-slack", "two-ids"];
 
 type Problem = Pick<ConfigProblem | DocumentProblem, "path" | "on" | "rule" | "message">;
 
@@ -84,38 +105,88 @@ export async function findPartialConfig(
   text: string,
   validate: ValidateConfig,
 ): Promise<PartialConfig | undefined> {
-  const yaml = parseYaml(file, text);
+  const document = parseLeniently(file, text);
+  const found = document && (await leaveOutInvalid(document, Config, validate));
+  return found && { ...found, leftOut: [...found.leftOut, ...secretsOf(file, text)] };
+}
+
+/** `running` with the valid parts of the file's `access`, whatever is wrong elsewhere. Undefined if it cannot be read. */
+export async function findUsableAccess(
+  file: string,
+  text: string,
+  running: Config,
+  validate: ValidateConfig,
+): Promise<PartialConfig | undefined> {
+  const document = parseLeniently(file, text) ?? parseLeniently(file, onlyAccess(text));
+  if (document === undefined || !isRecord(document.value)) return undefined;
+  const { access } = document.value;
+  // The section may have been misspelt, or the file cut off. Neither means that everyone was removed.
+  if (access === undefined) return undefined;
+  const schema = Config.pick({ access: true }).transform((parsed) => ({ ...running, ...parsed }));
+  const found = await leaveOutInvalid({ ...document, value: { access } }, schema, validate);
+  const { oidc } = running.access;
+  if (found === undefined || found.config.access.oidc !== undefined || !isSameIssuer(access, oidc)) return found;
+  // A mistake in another key of the issuer, such as its CA, must not sign everyone out.
+  const leftOut = found.leftOut.filter(({ part }) => part !== "access.oidc");
+  return { ...found, leftOut, config: { ...found.config, access: { ...found.config.access, oidc } } };
+}
+
+type ParsedFile = { readonly value: unknown; readonly findingOf: (problem: Problem) => Finding };
+
+/** Tolerates syntax errors within the entries of `access`. */
+function parseLeniently(file: string, text: string): ParsedFile | undefined {
+  const strict = parseYaml(file, text);
+  const repaired = strict.ok ? undefined : replaceBrokenEntries(file, text);
+  const yaml = repaired === undefined ? strict : parseYaml(file, repaired.text);
   if (!yaml.ok) return undefined;
-  const findingOf = ({ path, on, rule, message }: Problem): Finding => ({
-    file,
-    ...yaml.positions.at(path, { on: on ?? "value" }),
-    rule,
-    message: redact(message),
-  });
-  const removed = new Map<string, { readonly path: DocumentPath; readonly problems: Problem[] }>();
+  return {
+    value: yaml.value,
+    findingOf: ({ path, on, rule, message }) => {
+      const position = yaml.positions.at(path, { on: on ?? "value" });
+      return repaired?.findings.get(position.line) ?? { file, ...position, rule, message: redact(message) };
+    },
+  };
+}
+
+type Removed = Map<string, { readonly path: DocumentPath; readonly problems: Problem[] }>;
+
+async function leaveOutInvalid(
+  { value, findingOf }: ParsedFile,
+  schema: z.ZodType<Config>,
+  validate: ValidateConfig,
+): Promise<PartialConfig | undefined> {
+  const removed: Removed = new Map();
   for (;;) {
     const paths = [...removed.values()].map(({ path }) => path);
-    const found = await validateWithout(yaml.value, paths, validate);
-    if (found.wrong.length === 0) {
-      if (found.config === undefined) return undefined;
-      const parts = [...removed.values()].map(({ path, problems }) => ({
-        ...nameOf(path, yaml.value, paths),
-        findings: sortFindings(problems.map(findingOf)),
+    const { config, wrong, warnings } = await validateWithout(value, paths, schema, validate);
+    if (wrong.length === 0) {
+      const leftOut = [...removed.values()].map(({ path, problems }) => ({
+        ...(nameAccessPart(path) ?? nameOf(path, value, paths)),
+        findings: sortFindings([...new Set(problems.map(findingOf))]),
       }));
-      const leftOut = [...parts, ...secretsOf(file, text)];
-      return { config: found.config, leftOut, warnings: sortFindings(found.warnings.map(findingOf)) };
+      return (
+        config && {
+          config: keepUnlistedOut(config, value, paths),
+          leftOut,
+          warnings: sortFindings(warnings.map(findingOf)),
+        }
+      );
     }
-    for (const problem of found.wrong) {
-      const path = optionalPart(problem);
-      if (path === undefined || removed.has(keyOf(path))) return undefined;
-    }
-    for (const problem of found.wrong) {
+    if (wrong.map(optionalPart).some((path) => path === undefined || removed.has(keyOf(path)))) return undefined;
+    for (const problem of wrong) {
       const path = optionalPart(problem) ?? [];
-      const held = removed.get(keyOf(path));
-      if (held === undefined) removed.set(keyOf(path), { path, problems: [problem] });
-      else held.problems.push(problem);
+      removed.getOrInsert(keyOf(path), { path, problems: [] }).problems.push(problem);
     }
+    removeNamesakes(removed, value);
   }
+}
+
+function removeNamesakes(removed: Removed, whole: unknown): void {
+  for (const { path: invalid } of removed.values())
+    for (const path of isAccessEntry(invalid) ? findNamesakes(whole, invalid) : []) {
+      const message = `this entry has the name or an account of entry ${Number(invalid[2]) + 1}; keep one of them`;
+      removed.getOrInsert(keyOf(path), { path, problems: [{ path, rule: "duplicate-name", message }] });
+    }
 }
 
 type ValidationResult = {
@@ -128,10 +199,11 @@ type ValidationResult = {
 async function validateWithout(
   whole: unknown,
   removed: readonly DocumentPath[],
+  schema: z.ZodType<Config>,
   validate: ValidateConfig,
 ): Promise<ValidationResult> {
   const value = without(whole, removed);
-  const parsed = Config.safeParse(value);
+  const parsed = schema.safeParse(value);
   const inWhole = <T extends Problem>(problem: T): T => ({ ...problem, path: originalPath(problem.path, removed) });
   if (!parsed.success) {
     const context = { schema: Config, value, choose: chooseSecretSource };
@@ -141,8 +213,10 @@ async function validateWithout(
   const clusters = removed.filter((path) => path[0] === "clusters" && path.length === 2);
   const { config, problems } = await validate(parsed.data, clusters.length === 0);
   const meant = problems.map(inWhole).filter((problem) => !isAboutRemoved(problem, removed));
-  const isWrong = ({ severity, rule }: ConfigProblem): boolean =>
-    severity === "error" && !RULES_FOR_LATER.includes(rule);
+  const isWrong = ({ severity, rule, path }: ConfigProblem): boolean =>
+    severity === "error" &&
+    !RULES_FOR_LATER.includes(rule) &&
+    !(path[0] === "access" && HARMLESS_IN_ACCESS.includes(rule));
   return { config, wrong: meant.filter(isWrong), warnings: meant.filter((problem) => !isWrong(problem)) };
 }
 
@@ -153,6 +227,8 @@ async function validateWithout(
 function isAboutRemoved({ path, rule }: ConfigProblem, removed: readonly DocumentPath[]): boolean {
   if (rule === "no-slack") return removed.some((each) => each[0] === "slack" && each.length === 1);
   if (rule === "no-issuer" || rule === "no-sign-in") return removed.some((each) => each[0] === "access");
+  if (rule === "unknown-name" && path[0] === "access")
+    return removed.some((each) => each[0] === "access" && each.length <= 3);
   const isOfCluster = rule === "unknown-cluster" || (rule === "unknown-name" && path[0] === "slack");
   return isOfCluster && removed.some((each) => each[0] === "clusters" && each.length === 2);
 }

@@ -68,7 +68,8 @@ export const Config = z.strictObject({
   ),
 });
 
-export type Config = Omit<z.infer<typeof Config>, "store"> & {
+export type Config = Omit<z.infer<typeof Config>, "store" | "access"> & {
+  access: Access;
   store: StoreConfig;
   /** There is no file: the `VAULT_*` or `BAO_*` variables name the cluster. */
   readonly isImplicit?: true;

@@ -12,6 +12,7 @@ import { listen } from "./interactions.ts";
 import { noopObserver, type SlackObserver, type SlackRefusal } from "./observer.ts";
 import { createAttachments } from "./publish/attachments.ts";
 import { createOutgoing } from "./publish/create-outgoing.ts";
+import { queueConfigNotice, type ConfigNotice } from "./publish/plan-config-notice.ts";
 import { createPublisher, type Publisher, type PublisherStatus } from "./publish/publisher.ts";
 import { watchSilences } from "./silences/watch.ts";
 import { realDelay, within, type Delay } from "./timing.ts";
@@ -24,6 +25,7 @@ import { boltLogger, clientOptions } from "./web-client.ts";
 export type SlackBot = {
   /** Reports that an alert group has changed; the change must already be in the alert store. */
   readonly publishAlert: (group: AlertGroup) => void;
+  readonly announceConfigErrors: (id: string, notice: ConfigNotice) => Promise<void>;
   /** `connecting` also applies while all connections are lost and being reopened. */
   readonly state: () => TransportState;
   /** Why the bot cannot talk to Slack at the moment; undefined if it can. */
@@ -77,6 +79,7 @@ export async function startSlackBot(options: SlackBotOptions): Promise<SlackBot>
   };
   return {
     publishAlert: ({ key }) => publisher.note(`alert:${key}`),
+    announceConfigErrors: async (id, notice) => await queueConfigNotice(bot, id, notice),
     state: transport.state,
     error: () => {
       if (transport.state() !== "connected")

@@ -49,11 +49,11 @@ describe("sealwatch serve", () => {
     const metrics = await serve.get("/metrics");
     const parts = [...metrics.matchAll(/^sealwatch_misconfigured\{part="(?<part>[^"]+)"\} 1$/gmu)];
     expect(parts.map(({ groups }) => groups?.["part"] ?? "").toSorted()).toEqual([
-      "access",
       "alertmanager",
       "cluster address",
       "cluster prod (item 4)",
       "cluster typo",
+      "entry 1 of access.people",
       "probe console",
       "slack",
     ]);

@@ -22,10 +22,13 @@ it("accepts a proxy that is known by its network", async () => {
   expect(await errorsOf({})).toBe("");
 });
 
+it("accepts that the last person with a token is gone", async () => {
+  expect(await errorsOf({ signIn: { sessionKey } })).toBe("");
+});
+
 it.each([
   ["a proxy that any client could play", { signIn: { sessionKey, proxy: { userHeader: "X" } } }, "untrusted-proxy"],
   ["sessions over plain http", { externalUrl: "http://sealwatch.example" }, "unprotected-sign-in"],
-  ["no way to sign in", { signIn: { sessionKey } }, "give either"],
   ["both ways", { signIn: { sessionKey, proxy, oidc: {} }, access: { oidc } }, "give either"],
   ["a provider without an issuer", { signIn: { sessionKey, oidc: {} } }, "no-issuer"],
   ["a key that is not there", { signIn: { sessionKey: { env: "UNSET" }, proxy } }, "UNSET"],

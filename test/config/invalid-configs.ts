@@ -33,12 +33,7 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
   },
   {
     name: "invalid-access-nobody",
-    findings: [
-      '7:15: "alice" ... `role`, or a group (no-role)',
-      '8:15: "slack:" ... (reserved-name)',
-      "10:7: ... `people`, `slackUserGroup`, `claim` or `onCall` (empty-group)",
-      "11:15: ... admin ... (no-role)",
-    ],
+    findings: ['8:15: "slack:" ... (reserved-name)'],
   },
   {
     name: "invalid-access-two-ids-oidc",

@@ -1,9 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { parse, stringify } from "yaml";
-import { openPeople } from "../../src/app/open-people.ts";
 import { loadConfig } from "../../src/config/load.ts";
-import type { Config } from "../../src/config/schema.ts";
-import { silentLogger } from "../../src/lib/logger.ts";
 import { textLike } from "../support/text-matchers.ts";
 import { env, fakeDisk } from "./fake-disk.ts";
 
@@ -91,7 +88,11 @@ describe("what is left of a configuration that is wrong in a part", () => {
       parts: ["alertmanager.api"],
     },
     { name: "a program", change: ({ exec }) => void (at(exec, 0).clusters = ["stgae"]), parts: ["program restart"] },
-    { name: "a role", change: ({ access }) => void (at(access.people, 0).role = "aprover"), parts: ["access"] },
+    {
+      name: "a role",
+      change: ({ access }) => void (at(access.people, 0).role = "aprover"),
+      parts: ["entry 1 of access.people"],
+    },
     {
       name: "an address with a secret in it",
       change: (base) => void (base["externalUrl"] = `https://x.example/hvs.${"Canary0".repeat(5)}`),
@@ -140,15 +141,6 @@ describe("what is left of a configuration that is wrong in a part", () => {
       warnings: [{ message: textLike("the file /not/yet.pem ... (ENOENT) ...") }],
     });
     expect(rest?.config.clusters).toHaveLength(2);
-  });
-
-  it("gives nobody a role while access is wrong", async () => {
-    const { rest } = await load(({ access }) => void (at(access.groups, 0)["rol"] = "x"));
-    const config = rest?.config as Config;
-    const people = openPeople({ config: () => ({ ...config, slack: undefined }), env: {}, logger: silentLogger });
-    expect((await people.byTerminal("alice")).role).toBeUndefined();
-    expect((await people.bySlack("U1")).role).toBeUndefined();
-    expect(config.access.breakGlass.enabled).toBe(false);
   });
 
   it("does not take the only cluster that is left for the one of the environment", async () => {

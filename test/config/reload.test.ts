@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
-import { createReloadableConfig, loadConfig } from "../../src/config/load.ts";
+import { loadConfig } from "../../src/config/load.ts";
+import { createReloadableConfig } from "../../src/config/reload.ts";
 import { env, fakeDisk } from "./fake-disk.ts";
 
 const good = readFileSync(new URL("../fixtures/config/valid.yaml", import.meta.url), "utf8");

@@ -39,13 +39,14 @@ the rules for the store. An address must not hold a user or a password, and only
 The server starts with the valid parts. It leaves out a cluster, backup, probe, program or optional section that is
 wrong, and says so in the log, in \`sealwatch doctor\`, in the web UI and in \`sealwatch_misconfigured\`.
 
-- A wrong \`access\` is left out as a whole, so it gives no person a role.
+- A wrong person or group in \`access\` is left out and gives no role. So is any entry with the same name or account.
+  A wrong setting, such as \`access.breakGlass\` or \`access.oidc\`, is turned off.
 - With a wrong \`alertmanager\` the webhook answers 503, so that Alertmanager keeps the alerts and tries again.
   A wrong \`alertmanager.api\` only disables silences.
 - A missing certificate or token file leaves nothing out, because each call looks for it again.
 - The server does not start if \`listen\`, \`store\` or \`exporter.webConfigFile\` is wrong, or if no cluster is valid. Nor
   does it start with a key at the top or in \`exporter\` that resembles no known key, which may be meant as a protection.
-- A reload takes the whole configuration or nothing.
+- A reload of a wrong configuration applies only \`access\`, without its wrong parts.
 
 ${sectionsOf(rowsOf(schema, ""))}
 `;

@@ -5,7 +5,7 @@ import { createLogger } from "../../app/logger.ts";
 import { openPeople } from "../../app/open-people.ts";
 import { probeStoreFile } from "../../app/open-store.ts";
 import { systemClock, systemTimers, terminalUser } from "../../app/system.ts";
-import { loadConfig } from "../../config/load.ts";
+import { rereadConfig } from "../../config/reload.ts";
 import type { Config } from "../../config/schema.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
 import { buildStatusView, type ClusterStatusView } from "../../diagnosis/views/status-view.ts";
@@ -148,17 +148,11 @@ export function createIdentify({ settings, env, idTokenFile }: Identification): 
   };
 }
 
-/**
- * Returns a function that reads the configuration again. If `access` is invalid, it keeps the last valid configuration.
- * An error in another section, such as a secret that only the server can read, does not keep a change to `access` from
- * applying.
- */
+/** An error in another section, such as a secret that only the server can read, does not hold back `access`. */
 function createConfigReloader({ settings, env }: Identification): () => Promise<Config> {
   let { config } = settings;
   return async () => {
-    const loading = await loadConfig({ file: settings.file, env });
-    if (loading.ok) config = loading.config;
-    else if (loading.rest?.leftOut.every(({ part }) => part !== "access") === true) config = loading.rest.config;
+    ({ config } = await rereadConfig({ file: settings.file, env }, config));
     return config;
   };
 }

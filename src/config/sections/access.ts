@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { parseIsoTime } from "../../lib/iso-time.ts";
 import { NOBODY, Role } from "../../people/access/person.ts";
+import type { Roster } from "../../people/access/roster.ts";
 import { Interval } from "../../runbook/schema.ts";
 import { checkHttpClient, connectionKeys, Headers } from "./http-client.ts";
 import { BaseUrl, baseUrlWithout, SecretSource } from "./values.ts";
@@ -8,7 +9,9 @@ import { BaseUrl, baseUrlWithout, SecretSource } from "./values.ts";
 /** One entry holds all ids of a person, so that they have one vote whether they use Slack or a terminal. */
 export const PersonEntry = z.strictObject({
   name: z.string().min(1).describe("The person's name, the same in Slack and in a terminal."),
-  role: Role.optional().describe("Their own role; a group may give them a higher one."),
+  role: Role.optional().describe(
+    "Their own role; a group may give them a higher one. Without either, they have no rights.",
+  ),
   slack: z
     .string()
     .min(1)
@@ -123,4 +126,4 @@ export const Access = z.strictObject({
     "The issuer of the ID tokens that identify people at a shared terminal, and for `signIn.oidc`.",
   ),
 });
-export type Access = z.infer<typeof Access>;
+export type Access = z.infer<typeof Access> & Pick<Roster, "isListedOnly">;

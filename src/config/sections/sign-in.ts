@@ -33,7 +33,7 @@ export const SignIn = z.strictObject({
   ),
   sessionLength: Interval.refine((milliseconds) => milliseconds <= 7 * 86_400_000, "a time of at most 7d is wanted")
     .prefault("12h")
-    .describe("How long a sign-in lasts. The groups that the provider named count for that long."),
+    .describe("How long a sign-in lasts, unless the person is revoked before."),
   oidc: Provider.optional().describe("People sign in at the issuer of `access.oidc`; its `audience` is the client id."),
   proxy: Proxy.optional().describe(
     "Instead of `oidc`: a proxy signs people in. With neither, they use `people[].token`.",

@@ -2,7 +2,9 @@ import type { Clock, Timestamp } from "../clock.ts";
 import type { Finding } from "../finding.ts";
 
 export type ReloadResult<T> =
-  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly findings: readonly Finding[] };
+  | { readonly ok: true; readonly value: T }
+  /** `usable` replaces the current value despite the findings. */
+  | { readonly ok: false; readonly findings: readonly Finding[]; readonly usable?: T };
 
 /** How the last reload went, for metrics and for people. */
 type ReloadStatus = {
@@ -17,7 +19,7 @@ type ReloadStatus = {
 export type LastGood<T> = {
   readonly current: () => T;
   readonly status: () => ReloadStatus;
-  /** Reloads run one at a time. A failed reload changes only the status. */
+  /** Reloads run one at a time. A failed reload changes only the status, unless it has a usable value. */
   readonly reload: () => Promise<ReloadResult<T>>;
 };
 
@@ -41,7 +43,7 @@ export function keepLastGood<T>(options: {
     const attemptedAt = clock.now();
     try {
       const loading = await load();
-      if (loading.ok) current = loading.value;
+      current = loading.ok ? loading.value : (loading.usable ?? current);
       status = loading.ok
         ? { successful: true, attemptedAt, succeededAt: clock.now(), findings: [] }
         : { ...status, successful: false, attemptedAt, findings: loading.findings };

@@ -11,6 +11,10 @@ export const Identity = z.object({
   aliases: z.array(z.string()).optional(),
   /** Those of the configured groups' claims that the person has. */
   claims: z.array(z.object({ name: z.string().optional(), value: z.string() })),
+  /** Of a personal token: its keyed digest. */
+  credential: z.string().optional(),
+  /** The id of the session in which the identity was presented. */
+  session: z.string().optional(),
   /** Of a personal token. No session outlasts it. */
   expiresAt: z.number().optional(),
   /** The names of the claims that the issuer sent, for display. */

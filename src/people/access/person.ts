@@ -33,6 +33,10 @@ export type Login = {
   readonly account: string;
   /** The claims in the ID token that match a configured group. */
   readonly claims?: readonly { readonly name?: string | undefined; readonly value: string }[];
+  /** The keyed digest of the personal token that was used. */
+  readonly credential?: string | undefined;
+  /** The id of the session that was used. */
+  readonly session?: string | undefined;
   /** The groups that the person was found in. */
   readonly groups?: readonly string[];
 };

@@ -24,7 +24,12 @@ export type ListedGroup = {
 };
 
 /** The `access` section of the configuration. */
-export type Roster = { readonly people: readonly ListedPerson[]; readonly groups: readonly ListedGroup[] };
+export type Roster = {
+  readonly people: readonly ListedPerson[];
+  readonly groups: readonly ListedGroup[];
+  /** An invalid group was left out, and with it unlisted people would have had no role. */
+  readonly isListedOnly?: true;
+};
 
 /** A way to reach sealwatch. People have a different name on each. */
 export type Surface = "slack" | "cli" | "oidc";
@@ -51,7 +56,7 @@ export function openSources({ groups }: Roster): { readonly slack: boolean; read
  */
 export function unlistedMayBelong(roster: Roster): boolean {
   const { slack, oidc } = openSources(roster);
-  return slack !== oidc;
+  return slack !== oidc && roster.isListedOnly !== true;
 }
 
 export type Evidence = {

@@ -9,15 +9,23 @@ import type { OidcSettings, ReadUserinfo } from "./id-tokens.ts";
 import type { PendingSignIn } from "./sessions.ts";
 import { signInFailure, type Attempt } from "./sign-in-failure.ts";
 
-/** The authorization code flow with PKCE. Both calls throw `FailureError`. */
+/** The authorization code flow with PKCE. All calls throw `FailureError`. */
 export type OidcClient = {
   /** Where to send the browser, and what it must bring back. */
   readonly begin: (next: string) => Promise<{ readonly url: string; readonly pending: PendingSignIn }>;
   /** Exchanges the provider's response for an ID token with the right nonce. The caller MUST verify its signature. */
   readonly finish: (callbackParams: URLSearchParams, pending: PendingSignIn) => Promise<TokenGrant>;
+  /** Undefined if the provider has revoked the token. The caller MUST verify the ID token's signature. */
+  readonly refresh: (refreshToken: Secret) => Promise<RefreshedGrant | undefined>;
 };
 
-type TokenGrant = { readonly idToken: Secret; readonly readUserinfo: ReadUserinfo };
+export type RefreshedGrant = {
+  readonly idToken: Secret | undefined;
+  readonly refreshToken: Secret | undefined;
+  readonly readUserinfo: ReadUserinfo;
+};
+
+type TokenGrant = RefreshedGrant & { readonly idToken: Secret };
 
 type OidcClientOptions = {
   readonly oidc: Pick<OidcSettings, "issuer" | "audience"> & IssuerConnection;
@@ -69,11 +77,43 @@ export function createOidcClient(options: OidcClientOptions): OidcClient {
           expectedNonce: nonce,
           requireIdToken: true,
         });
-        const readUserinfo = async () => await userinfoOf(server, client, tokens.access_token, http);
-        return { idToken: new Secret(tokens.id_token ?? ""), readUserinfo };
+        return { ...toGrant(tokens, server, options), idToken: new Secret(tokens.id_token ?? "") };
       });
     },
+    refresh: async (refreshToken) => await refresh(refreshToken, options, discover),
   };
+}
+
+async function refresh(
+  token: Secret,
+  options: OidcClientOptions,
+  discover: () => Promise<oauth.AuthorizationServer>,
+): Promise<RefreshedGrant | undefined> {
+  const { oidc, scopes, readClientSecret } = options;
+  const client = { client_id: oidc.audience };
+  const secret = await readClientSecret?.();
+  try {
+    const server = await discover();
+    const login = clientLogin(server, secret);
+    const sent = await oauth.refreshTokenGrantRequest(server, client, login, token.reveal(), httpOptions(options));
+    return toGrant(await oauth.processRefreshTokenResponse(server, client, sent), server, options);
+  } catch (error) {
+    if (error instanceof oauth.ResponseBodyError && error.error === "invalid_grant") return undefined;
+    throw signInFailure(error, { issuer: oidc.issuer, scopes, secrets: [secret, token] });
+  }
+}
+
+function toGrant(
+  tokens: oauth.TokenEndpointResponse,
+  server: oauth.AuthorizationServer,
+  options: OidcClientOptions,
+): RefreshedGrant {
+  const [idToken, refreshToken] = [tokens.id_token, tokens.refresh_token].map((text) =>
+    text === undefined ? undefined : new Secret(text),
+  );
+  const client = { client_id: options.oidc.audience };
+  const readUserinfo = async () => await userinfoOf(server, client, tokens.access_token, httpOptions(options));
+  return { idToken, refreshToken, readUserinfo };
 }
 
 /** The caller MUST compare `sub` with that of the verified ID token. */

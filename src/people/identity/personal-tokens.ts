@@ -75,16 +75,45 @@ export async function readTokenAccounts(
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const held = await readPersonalTokens(people, environment);
   if (held.length === 0) return new Map();
-  const key = sessionKey && (await readSecret(sessionKey, environment).catch(() => undefined));
-  const accountsOf = ({ holder, token }: HeldToken): readonly string[] =>
-    [
-      createHash("sha256").update(JSON.stringify(holder.token)),
-      ...(key === undefined ? [] : [createHmac("sha256", key.reveal()).update(`personal token:${token.reveal()}`)]),
-    ].map((hash) => `token:${hash.digest("hex").slice(0, 16)}`);
+  const key = await readSessionKey(sessionKey, environment);
+  const accountsOf = ({ holder, token }: HeldToken): readonly string[] => [
+    toAccount(createHash("sha256").update(JSON.stringify(holder.token)).digest("hex")),
+    ...(key === undefined ? [] : [tokenCredential(token, key)]),
+  ];
   // A shared token identifies no one, and must not make two people one.
   const byToken = Map.groupBy(held, ({ token }) => token.reveal());
   const own = [...byToken.values()].filter(({ length }) => length === 1).flat();
   return new Map(own.map((each) => [each.holder.name, accountsOf(each)]));
+}
+
+/** Undefined if there is none, or if this process cannot read it. */
+export async function readSessionKey(
+  source: SecretSource | undefined,
+  environment: SecretEnvironment,
+): Promise<Secret | undefined> {
+  return source && (await readSecret(source, environment).catch(() => undefined));
+}
+
+/** The account that stands for the token itself. */
+export function tokenCredential(token: Secret, sessionKey: Secret): string {
+  return toAccount(createHmac("sha256", sessionKey.reveal()).update(`personal token:${token.reveal()}`).digest("hex"));
+}
+
+function toAccount(hash: string): string {
+  return `token:${hash.slice(0, 16)}`;
+}
+
+/** Undefined while the holder still has the token of this credential. `accounts` come from `readTokenAccounts`. */
+export function whyTokenEnded(
+  credential: string,
+  holder: TokenHolder | undefined,
+  accounts: ReadonlyMap<string, readonly string[]>,
+  clock: Clock,
+): string | undefined {
+  if (holder === undefined || accounts.get(holder.name)?.includes(credential) !== true)
+    return "the personal token was replaced or removed";
+  const expired = describeExpired(holder, clock);
+  return expired && `the personal token ${expired}`;
 }
 
 export function tokenRefused(why: string): FailureError {

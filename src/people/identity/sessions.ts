@@ -1,10 +1,17 @@
 import { createHash, randomBytes, randomInt } from "node:crypto";
 import { errors, jwtVerify, SignJWT } from "jose";
 import { z } from "zod";
-import type { Clock, Timestamp } from "../../lib/clock.ts";
+import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { Secret } from "../../lib/secret.ts";
 import { Identity } from "../access/identity.ts";
+import {
+  createSessionRecords,
+  SESSION_KEYS,
+  type SessionRecords,
+  type SessionRecordsOptions,
+  type SessionStore,
+} from "./session-records.ts";
 
 /** A token works only where it was made for. Above all, an assistant's token opens neither the pages nor the API. */
 export type Purpose = "browser" | "terminal" | "assistant";
@@ -14,7 +21,7 @@ const Session = z.object({
   identity: Identity,
   expiresAt: z.number(),
   /** Absent in the tokens of version 1.0.0. */
-  beganAt: z.number().optional(),
+  beganAt: z.number().default(0),
   /** Of a terminal: the id of the browser's session, with which it ends. */
   parent: z.string().optional(),
 });
@@ -25,10 +32,10 @@ const PendingSignIn = z.object({ state: z.string(), nonce: z.string(), verifier:
 export type PendingSignIn = z.infer<typeof PendingSignIn>;
 
 /**
- * Sessions are signed tokens, so every replica accepts them, and a restart or an outage of the provider invalidates
- * none. Every method that reads a token throws `FailureError` with the reason `denied` if it is not valid.
+ * Sessions are signed tokens with a record in the store, so every replica accepts them, and a restart or an outage of
+ * the provider invalidates none. Every method that reads a token throws `FailureError` with the reason `denied` if it is not valid.
  */
-export type Sessions = {
+export type Sessions = Pick<SessionRecords, "sweep"> & {
   readonly begin: (identity: Identity) => Session;
   readonly write: (purpose: Purpose, session: Session) => Promise<Secret>;
   readonly read: (purpose: Purpose, token: Secret) => Promise<Session>;
@@ -41,20 +48,10 @@ export type Sessions = {
   readonly redeemCode: (code: string, verifier: string) => Promise<Session>;
 };
 
-/** Shared by all replicas. */
-export type SessionStore = {
-  readonly get: (key: string) => Promise<string | undefined>;
-  readonly put: (key: string, text: string) => Promise<void>;
-  /** True only for the first caller with this key. */
-  readonly first: (key: string) => Promise<boolean>;
-};
-
-type SessionsOptions = {
+type SessionsOptions = SessionRecordsOptions & {
   /** Read at each use, so that a new key invalidates all sessions at once. */
   readonly readKey: () => Promise<Secret>;
   readonly lengthMs: number;
-  readonly memory: SessionStore;
-  readonly clock: Clock;
 };
 
 export const PENDING_MS = 10 * 60_000;
@@ -70,24 +67,33 @@ export async function revokeAllSessions(memory: Pick<SessionStore, "put">, at: T
 export function createSessions(options: SessionsOptions): Sessions {
   const { lengthMs, memory, clock } = options;
   const { sign, verify } = createSigner(options);
+  const records = createSessionRecords(options);
+  const signBound = async (audience: string, session: Session, expiresAt: Timestamp): Promise<Secret> => {
+    const token = await sign(audience, session, expiresAt);
+    const why = await records.bind({ ...session, id: session.parent ?? session.id });
+    if (why !== undefined) throw denied(why);
+    return token;
+  };
   const accept = async (audience: string, token: Secret): Promise<Session> => {
     const session = Session.parse(await verify(audience, token));
-    const { id, parent = id, beganAt = 0 } = session;
+    const { id, parent = id, beganAt } = session;
     for (const each of new Set([id, parent]))
-      if ((await memory.get(`signed-out:${each}`)) !== undefined) throw denied("it was signed out");
+      if ((await memory.get(SESSION_KEYS.signedOut(each))) !== undefined) throw denied("it was signed out");
     if (beganAt < Number((await memory.get(ALL_REVOKED_AT)) ?? 0)) throw denied("the store was restored since");
+    const why = await records.whyRevoked(parent);
+    if (why !== undefined) throw denied(why);
     return session;
   };
   return {
-    begin: (identity) => ({
-      id: newId(),
-      identity,
-      beganAt: clock.now(),
-      expiresAt: Math.min(clock.now() + lengthMs, identity.expiresAt ?? Infinity),
-    }),
-    write: async (purpose, session) => await sign(purpose, session, session.expiresAt),
+    begin: (identity) => {
+      const [id, beganAt] = [newId(), clock.now()];
+      const expiresAt = Math.min(beganAt + lengthMs, identity.expiresAt ?? Infinity);
+      return { id, identity: { ...identity, session: id }, beganAt, expiresAt };
+    },
+    write: async (purpose, session) => await signBound(purpose, session, session.expiresAt),
     read: accept,
-    end: async ({ id, expiresAt }) => await memory.put(`signed-out:${id}`, String(expiresAt)),
+    end: async ({ id, expiresAt }) => await memory.put(SESSION_KEYS.signedOut(id), String(expiresAt)),
+    sweep: records.sweep,
     writePending: async (pending) => await sign("pending", pending, clock.now() + PENDING_MS),
     readPending: async (token) => PendingSignIn.parse(await verify("pending", token)),
     offerCode: async (session, challenge) => {
@@ -95,7 +101,7 @@ export function createSessions(options: SessionsOptions): Sessions {
       const key = codeKey(code, challenge);
       const own = { ...session, id: newId(), parent: session.id };
       // Signed for this key alone, so that the stored text is of no use to a reader of the store.
-      const offer = await sign(key, own, Math.min(session.expiresAt, clock.now() + CODE_MS));
+      const offer = await signBound(key, own, Math.min(session.expiresAt, clock.now() + CODE_MS));
       await memory.put(key, offer.reveal());
       return code;
     },

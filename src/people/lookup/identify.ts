@@ -1,8 +1,10 @@
+import type { Clock } from "../../lib/clock.ts";
 import type { SecretEnvironment } from "../../lib/files/read-secret.ts";
 import { listedAccounts, splitAccount } from "../access/accounts.ts";
+import type { Identity } from "../access/identity.ts";
 import type { Actor, Login, Person } from "../access/person.ts";
-import { evaluate, findListed, type Evidence, type ListedPerson } from "../access/roster.ts";
-import { readTokenAccounts, type TokenHolder } from "../identity/personal-tokens.ts";
+import { evaluate, findListed, type Evidence, type GroupClaim, type ListedPerson } from "../access/roster.ts";
+import { readSessionKey, readTokenAccounts, whyTokenEnded, type TokenHolder } from "../identity/personal-tokens.ts";
 import type { FreshSlackDirectory } from "../identity/slack-cache.ts";
 import { isOnCall, readSchedules, type ReadOnCall } from "./on-call.ts";
 import type { AccessSettings } from "./settings.ts";
@@ -16,11 +18,14 @@ export type Sources = {
   /** Where personal tokens with `{ env }` are looked up; empty by default. */
   readonly env?: SecretEnvironment["env"];
   readonly sessionKey?: TokenHolder["token"];
+  /** Why the session with this id was revoked, if it was. Not needed for a session that was just accepted. */
+  readonly whyRevoked?: (session: string) => Promise<string | undefined>;
+  readonly clock: Clock;
   /** Default: no schedule is read, and none grants anything. */
   readonly onCall?: ReadOnCall;
   /**
    * For a terminal, which may lack the tokens for Slack and the pager: where it cannot read a group, the membership
-   * that was recorded with a vote stands.
+   * that was recorded with a vote stands. So does the vote's personal token, if it cannot read the session key.
    */
   readonly keepsUnreadGroups?: boolean;
 };
@@ -43,13 +48,14 @@ export async function identify(sources: Sources, known: Person, login: Login): P
     listed === undefined
       ? withSlackName(known, value, found.name)
       : asListed(known, listed, tokenAccounts.get(listed.name));
-  if (found.barred !== undefined)
-    return { ...person, role: undefined, groups: [], standing: { source: undefined, untold: [found.barred] } };
+  const barred = found.barred ?? (await whyLoginEnded(sources, login, listed, tokenAccounts));
+  if (barred !== undefined)
+    return { ...person, role: undefined, groups: [], standing: { source: undefined, untold: [barred] } };
   const evidence: Evidence = {
     ...found,
     person,
     listed,
-    hasClaim: (claim) => (login.claims ?? []).some((held) => held.name === claim.name && held.value === claim.value),
+    hasClaim: holdsClaim(login),
     isOnCall: isOnCall(schedules, listed),
     ifUnread: keepsUnreadGroups ? login.groups : undefined,
   };
@@ -57,8 +63,30 @@ export async function identify(sources: Sources, known: Person, login: Login): P
   return { ...actor, login: { ...login, groups: actor.groups } };
 }
 
+async function whyLoginEnded(
+  { whyRevoked, keepsUnreadGroups, sessionKey, env = {}, clock }: Sources,
+  { session, credential }: Login,
+  listed: TokenHolder | undefined,
+  tokenAccounts: ReadonlyMap<string, readonly string[]>,
+): Promise<string | undefined> {
+  const revoked = session === undefined ? undefined : await whyRevoked?.(session);
+  if (revoked !== undefined) return `the sign-in was revoked, because ${revoked}`;
+  if (credential === undefined) return undefined;
+  if (keepsUnreadGroups === true && (await readSessionKey(sessionKey, { env })) === undefined) return undefined;
+  return whyTokenEnded(credential, listed, tokenAccounts, clock);
+}
+
+export function loginOf({ via, subject, claims, credential, session }: Identity): Login {
+  const account = via === "token" ? { account: subject } : { account: `${via}:${subject}`, claims };
+  return { ...account, ...(credential !== undefined && { credential }), ...(session !== undefined && { session }) };
+}
+
+export function holdsClaim({ claims = [] }: Pick<Login, "claims">): (claim: GroupClaim) => boolean {
+  return (claim) => claims.some((held) => held.name === claim.name && held.value === claim.value);
+}
+
 /** Only e-mail addresses and the names from a proxy are compared case-insensitively: this grants the person's rights. */
-function findOwner(access: AccessSettings, { account }: Login): ListedPerson | undefined {
+export function findOwner(access: AccessSettings, { account }: Login): (ListedPerson & TokenHolder) | undefined {
   const [kind, value] = splitAccount(account);
   if (kind === "proxy" || (kind === "oidc" && access.oidc?.subjectClaim === "email")) {
     const people = access.people.map((person) => ({ ...person, oidc: person.oidc?.toLowerCase() }));

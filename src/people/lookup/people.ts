@@ -1,4 +1,3 @@
-import type { Clock } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import type { Secret } from "../../lib/secret.ts";
@@ -15,9 +14,15 @@ import {
 } from "../access/roster.ts";
 import type { SlackAccount, LookupResult } from "../access/sources.ts";
 import type { IdTokens, OidcSettings, ReadUserinfo } from "../identity/id-tokens.ts";
-import { describeExpired, findTokenHolder, readPersonalTokens, tokenRefused } from "../identity/personal-tokens.ts";
+import {
+  findTokenHolder,
+  readPersonalTokens,
+  readSessionKey,
+  tokenCredential,
+  tokenRefused,
+} from "../identity/personal-tokens.ts";
 import type { FreshSlackDirectory } from "../identity/slack-cache.ts";
-import { identify, type Sources } from "./identify.ts";
+import { identify, loginOf, type Sources } from "./identify.ts";
 import { isOnCall, readSchedules, type ReadOnCall } from "./on-call.ts";
 import type { AccessSettings } from "./settings.ts";
 import { isMember, readMembers, type Members } from "./slack-evidence.ts";
@@ -58,7 +63,6 @@ export type People = {
 
 type PeopleOptions = Sources & {
   readonly idTokens: (oidc: OidcSettings) => IdTokens;
-  readonly clock: Clock;
 };
 
 /** A person who is not listed is identified by their Slack, terminal or OIDC id, and has only what groups grant. */
@@ -78,10 +82,10 @@ export function createPeople(options: PeopleOptions): People {
     return await identify(options, { id: account, name, accounts: [account] }, { account });
   };
   const byIdentity = async (identity: Identity): Promise<Actor> => {
-    const { via, sub, subject, claims, untold = [] } = identity;
-    if (via === "token") return await identifyTokenSession(subject, options);
+    const { via, sub, subject, untold = [] } = identity;
+    if (via === "token") return await identify(options, { id: subject, name: subject }, loginOf(identity));
     const person = { id: `oidc:${sub}`, name: subject, accounts: identityAccounts(identity) };
-    const { standing, ...actor } = await identify(options, person, { account: `${via}:${subject}`, claims });
+    const { standing, ...actor } = await identify(options, person, loginOf(identity));
     return { ...actor, standing: { source: standing?.source, untold: [...untold, ...(standing?.untold ?? [])] } };
   };
   return {
@@ -129,26 +133,17 @@ function personOf(listed: ListedPerson | undefined, surface: Surface, id: string
 /** Undefined if the token may be an ID token instead. */
 async function identifyHolder(
   token: Secret,
-  { access, clock, env = {} }: PeopleOptions,
+  { access, clock, sessionKey, env = {} }: PeopleOptions,
 ): Promise<Identity | undefined> {
   const { people, oidc } = access();
   const holder = findTokenHolder(token, await readPersonalTokens(people, { env }), clock);
-  if (holder !== undefined || oidc !== undefined || people.every((person) => person.token === undefined)) return holder;
+  if (holder !== undefined) {
+    const key = await readSessionKey(sessionKey, { env });
+    return { ...holder, credential: key && tokenCredential(token, key) };
+  }
+  if (oidc !== undefined || (sessionKey === undefined && people.every((person) => person.token === undefined)))
+    return undefined;
   throw tokenRefused("no person has it; ask for a new one");
-}
-
-/** The expiry may have been set or moved since the session began. */
-async function identifyTokenSession(name: string, options: PeopleOptions): Promise<Actor> {
-  const actor = await identify(options, { id: name, name }, { account: name });
-  const holder = options.access().people.find((person) => person.name === name);
-  const expired = holder && describeExpired(holder, options.clock);
-  if (expired === undefined) return actor;
-  return {
-    ...actor,
-    role: undefined,
-    groups: [],
-    standing: { source: undefined, untold: [`the personal token ${expired}`] },
-  };
 }
 
 function oidcOf({ oidc }: AccessSettings): OidcSettings {

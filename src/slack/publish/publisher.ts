@@ -23,6 +23,7 @@ import { createLedger, createRecent } from "./ledger.ts";
 import type { MatchAlert } from "./match-alert.ts";
 import { UP_TO_DATE, type Plan } from "./plan.ts";
 import { createRunGroups, planAlert, type AlertPlanner } from "./plan-alert.ts";
+import { planConfigNotice } from "./plan-config-notice.ts";
 import { createFacts, planRun, type RunRenderOptions, type RunPlanner } from "./plan-run.ts";
 import { planSilenceNotice } from "./plan-silence.ts";
 import { createAlertRefresher } from "./related-runs.ts";
@@ -210,6 +211,7 @@ function createPlanner(planner: Planner): (item: OutboxItem) => Promise<Plan> {
     }
     if (kind === "alert") return await alertOf(rest);
     if (kind === "refusal") return await planRefusal(planner, rest);
+    if (kind === "config") return await planConfigNotice(planner, item.subject);
     if (kind === "silence") return await planSilenceNotice(planner, item.subject);
     return kind === "home" ? planHome(item) : UP_TO_DATE;
   };

@@ -1,7 +1,8 @@
 import type { FiringAlert } from "../../alerting/firing-alerts.ts";
 import type { Incident } from "../../incidents/incident.ts";
-import type { SkippedConfigPart } from "../../lib/finding.ts";
+import { formatFinding, type SkippedConfigPart } from "../../lib/finding.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
+import type { RefusedReload } from "../../lib/refused-reload.ts";
 import { shortList } from "../../lib/short-list.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { clusterCard, clusterRows, type ListedCluster } from "./cluster-list.ts";
@@ -20,6 +21,7 @@ type Overview = RunbookSearch & {
   readonly open: StoreReadResult<readonly LoadedRun[]>;
   readonly incidents: StoreReadResult<readonly Incident[]> | undefined;
   readonly leftOut: readonly SkippedConfigPart[];
+  readonly refusedReload?: RefusedReload | undefined;
   /** One sentence for each subsystem of sealwatch that does not work. */
   readonly errors: readonly string[];
 };
@@ -50,7 +52,7 @@ export function overviewPage(content: Overview, reader: Reader): Page {
     <div>${alertSection(alerts, reader)}${runbookSearch(content, reader)}</div></div>`;
   const body = html`${headline([...views, ...unwatched], alerts?.ok ? alerts.value : [], reader.now)}
     ${cards.map((each) => incidentCard(each, reader))}
-    ${ownProblems(content, reader)}${otherRuns(open, cards, reader)}
+    ${reloadSection(content, reader)}${ownProblems(content, reader)}${otherRuns(open, cards, reader)}
     ${clusters.length > MAX_CARDS ? clusterRows(clusters, reader) : clusters.map(card)}
     ${summaries}`;
   const failing = views.filter(({ serves }) => !serves).map((view) => `${view.condition}: ${view.cluster}`);
@@ -88,6 +90,19 @@ function ownProblems({ errors, leftOut }: Overview, { mayRead }: Reader): Html |
   return (
     errors.length + leftOut.length > 0 && errorSection(["A part of it does not work, so this page may be incomplete."])
   );
+}
+
+/** Which changes were applied tells who may still have access, so only readers get that. */
+function reloadSection({ refusedReload, leftOut }: Overview, { mayRead, now }: Reader): Html | false {
+  if (refusedReload === undefined) return false;
+  const { at, effect, findings } = refusedReload;
+  const shown = new Set(leftOut.flatMap((part) => part.findings).map(formatFinding));
+  const lines = findings
+    .filter((finding) => !shown.has(formatFinding(finding)))
+    .map(({ file, line, message }) => html`<p><b>${file.split("/").at(-1)}, line ${line}:</b> ${inline(message)}</p>`);
+  return html`<section class="alarm"><h2>sealwatch refused a reload ${formatRelativeTime(at, now)}</h2>
+    ${mayRead && html`<p>${inline(effect)}</p>${lines}`}
+    <p>Run <code>sealwatch config check</code>, correct the errors, and reload.</p></section>`;
 }
 
 /** A flood of alerts must not push the runbooks out of sight. */

@@ -40,6 +40,7 @@ export function showOverview(web: Web): RequestHandler<{ readonly cluster?: stri
       files: web.files,
       words: queryText(query["q"]),
       leftOut: (web.leftOut?.() ?? []).filter((part) => isShown(part.cluster ?? cluster)),
+      refusedReload: web.refusedReload?.(),
       errors: web.errors?.() ?? [],
     };
     sendPage(response, overviewPage(content, readerOf(web, response)));

@@ -8,6 +8,7 @@ import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { SkippedConfigPart } from "../../lib/finding.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { findSecret } from "../../lib/secret.ts";
+import type { RefusedReload } from "../../lib/refused-reload.ts";
 import type { Site } from "../../lib/site.ts";
 import { covers, LOG_READER_ROLE } from "../../people/access/person.ts";
 import type { Shortage } from "../../runs/engine/approver-shortage.ts";
@@ -32,6 +33,7 @@ export type WebOptions = Sources & {
   readonly findShortage?: (run: OpenRun) => Shortage | undefined;
   /** Invalid parts of the configuration that were left out; default: none. */
   readonly leftOut?: () => readonly SkippedConfigPart[];
+  readonly refusedReload?: () => RefusedReload | undefined;
   /** One sentence for each subsystem of sealwatch that does not work; default: none. */
   readonly errors?: () => readonly string[];
   /** Without timers, a page waits for every cluster and for the store without a time limit. */

@@ -12,21 +12,24 @@ type FormHandler<P> = (submitted: SubmittedForm, request: Request<P>, response: 
 const parseForm = express.urlencoded({ extended: false, limit: "64kb", parameterLimit: 100 });
 
 /**
- * Every form passes here. It must come from a person who is signed in, and from one of our own pages: a browser sends
- * the cookie, and a proxy its header, with another site's form too. Browsers always say where a form was, and no page
- * can change that.
+ * Every form passes here, because a browser sends the cookie, and a proxy its header, with another site's form too.
+ * Browsers always say where a form was, and no page can change that.
  */
-export function handleForm<P>({ publicUrl }: SignIn, handle: FormHandler<P>): readonly RequestHandler<P>[] {
+export function requireOwnPage({ publicUrl }: SignIn): RequestHandler {
   const { origin } = new URL(publicUrl);
+  return (request, response, next) => {
+    if (request.get("Origin") === origin) next();
+    else sendPage(response, refusedPage(`Nothing was done: the form did not come from a page of ${origin}.`));
+  };
+}
+
+/** For a form that needs a person who is signed in. */
+export function handleForm<P>(signIn: SignIn, handle: FormHandler<P>): readonly RequestHandler<P>[] {
   const admit: RequestHandler<P> = async (request, response) => {
     const { person, why = "you are not signed in" } = visitorOf(response);
-    if (request.get("Origin") !== origin)
-      sendPage(response, refusedPage(`Nothing was done: the form did not come from a page of ${origin}.`));
-    else if (person === undefined) sendPage(response, refusedPage(`Nothing was done: ${why}.`));
-    else {
-      const fields = Object.entries((request.body ?? {}) as object).filter(([, value]) => typeof value === "string");
-      await handle({ ...person, fields: Object.fromEntries(fields) as SubmittedForm["fields"] }, request, response);
-    }
+    if (person === undefined) return sendPage(response, refusedPage(`Nothing was done: ${why}.`));
+    const fields = Object.entries((request.body ?? {}) as object).filter(([, value]) => typeof value === "string");
+    await handle({ ...person, fields: Object.fromEntries(fields) as SubmittedForm["fields"] }, request, response);
   };
-  return [parseForm as RequestHandler<P>, admit];
+  return [parseForm as RequestHandler<P>, requireOwnPage(signIn) as RequestHandler<P>, admit];
 }

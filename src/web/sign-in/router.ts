@@ -2,7 +2,6 @@ import express, { type RequestHandler, type Response, type Router } from "expres
 import type { Clock } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
-import type { OidcClient } from "../../people/identity/oidc-client.ts";
 import { PENDING_MS, type PendingSignIn } from "../../people/identity/sessions.ts";
 import { sendPage, signInUrl } from "../page.ts";
 import {
@@ -15,8 +14,8 @@ import {
 import { refusedPage } from "../pages/error-pages.ts";
 import { findRoute } from "../server/routes.ts";
 import { createSignInLog } from "./failure-log.ts";
-import { handleForm } from "./forms.ts";
-import type { SignIn } from "./sign-in.ts";
+import { handleForm, requireOwnPage } from "./forms.ts";
+import type { Provider, SignIn } from "./sign-in.ts";
 import { createTokenForm } from "./token-form.ts";
 import { cookieOf, visitorOf } from "./visitor.ts";
 
@@ -60,15 +59,20 @@ export function createSignInRouter(dependencies: SignInDependencies): Router {
     const flow = { ...dependencies, provider, logFailure: createSignInLog(logger, dependencies.clock) };
     router.get("/begin", begin(flow)).get("/callback", finish(flow));
   }
-  router.post(
-    "/end",
-    ...handleForm(signIn, async ({ session }, _request, response) => {
-      await sessions.end(session);
-      cookieOf(publicUrl, "session").clear(response);
-      response.redirect(303, `${publicUrl}/`);
-    }),
-  );
+  router.post("/end", requireOwnPage(signIn), async (request, response) => {
+    // A session that has ended already, as in a second tab, is signed out too. A failing store is no sign-out.
+    const token = cookieOf(publicUrl, "session").read(request);
+    const session = token && (await sessions.read("browser", token).catch(ignoreDenied));
+    if (session !== undefined) await sessions.end(session);
+    cookieOf(publicUrl, "session").clear(response);
+    response.redirect(303, `${publicUrl}/`);
+  });
   return router;
+}
+
+function ignoreDenied(error: unknown): undefined {
+  if (error instanceof FailureError && error.reason === "denied") return undefined;
+  throw error;
 }
 
 type Person = NonNullable<ReturnType<typeof visitorOf>["person"]>;
@@ -84,7 +88,7 @@ function forPerson(handle: (response: Response, person: Person) => void): Reques
   };
 }
 
-type Flow = SignInDependencies & { readonly provider: OidcClient; readonly logFailure: (error: unknown) => void };
+type Flow = SignInDependencies & { readonly provider: Provider; readonly logFailure: (error: unknown) => void };
 
 function begin(flow: Flow): RequestHandler {
   const { sessions, publicUrl } = flow.signIn;
@@ -127,17 +131,18 @@ function finish(flow: Flow): RequestHandler {
       const cookie = cookieOf(publicUrl, "pending").read(request);
       if (cookie === undefined) throw new FailureError({ reason: "denied", retryable: false, message: NOT_BEGUN });
       pending = await sessions.readPending(cookie);
-      const { idToken, readUserinfo } = await provider.finish(new URL(request.url, publicUrl).searchParams, pending);
+      const { idToken, refreshToken, readUserinfo } = await provider.finish(
+        new URL(request.url, publicUrl).searchParams,
+        pending,
+      );
       const session = sessions.begin(await signIn.verify(idToken, readUserinfo));
       const { id, role } = await signIn.actorOf(session.identity);
       const { received, untold = [] } = session.identity;
       logger.info("a person signed in", { person: id, role, claims: received, note: untold[0] });
       cookieOf(publicUrl, "pending").clear(response);
-      cookieOf(publicUrl, "session").write(
-        response,
-        await sessions.write("browser", session),
-        session.expiresAt - clock.now(),
-      );
+      const token = await sessions.write("browser", session);
+      if (refreshToken !== undefined) await provider.keepRefreshToken(session.id, refreshToken);
+      cookieOf(publicUrl, "session").write(response, token, session.expiresAt - clock.now());
       response.redirect(303, publicUrl + pending.next);
     } catch (error) {
       explain(flow, response, error, pending?.next ?? "/");

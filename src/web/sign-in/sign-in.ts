@@ -4,8 +4,11 @@ import type { Identity } from "../../people/access/identity.ts";
 import type { Actor, Person } from "../../people/access/person.ts";
 import type { ReadUserinfo } from "../../people/identity/id-tokens.ts";
 import type { OidcClient } from "../../people/identity/oidc-client.ts";
+import type { ProviderCheck } from "../../people/identity/provider-check.ts";
 import type { Sessions } from "../../people/identity/sessions.ts";
 import type { RunService } from "../../runs/runner/ports.ts";
+
+export type Provider = Pick<OidcClient, "begin" | "finish"> & { readonly keepRefreshToken: ProviderCheck["keep"] };
 
 /** The services that the server needs to let people act. Without it, there are no forms, no API and no assistants. */
 export type SignIn = {
@@ -13,7 +16,7 @@ export type SignIn = {
   readonly publicUrl: string;
   readonly sessions: Sessions;
   /** At most one of `provider` and `proxy` is set. With neither, people type their personal token. */
-  readonly provider?: OidcClient | undefined;
+  readonly provider?: Provider | undefined;
   /** Undefined if the proxy names no person. Throws `FailureError` for a header that did not come from the proxy. */
   readonly proxy?: ((request: IncomingMessage) => Promise<Identity | undefined>) | undefined;
   /** Throws `FailureError` if the ID token or personal token is invalid. */

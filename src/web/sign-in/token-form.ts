@@ -5,29 +5,31 @@ import type { Logger } from "../../lib/logger.ts";
 import { Secret } from "../../lib/secret.ts";
 import type { Identity } from "../../people/access/identity.ts";
 import { sendPage } from "../page.ts";
-import { refusedPage } from "../pages/error-pages.ts";
+import { requireOwnPage } from "./forms.ts";
 import type { SignIn } from "./sign-in.ts";
 
 /** Begins the session, and leads to the page that the visitor came from. */
 type Admit = (identity: Identity, request: express.Request, response: express.Response) => Promise<void>;
 
 /** `/sign-in/begin` where there is no provider: people type their personal token. */
-export function createTokenForm({ publicUrl, verify }: SignIn, logger: Logger, admit: Admit): Router {
-  const { origin } = new URL(publicUrl);
+export function createTokenForm(signIn: SignIn, logger: Logger, admit: Admit): Router {
   const router = express.Router();
   router.get("/", (_request, response) => sendPage(response, formPage()));
-  router.post("/", express.urlencoded({ extended: false, limit: "4kb" }), async (request, response) => {
-    if (request.get("Origin") !== origin)
-      return sendPage(response, refusedPage(`Nothing was done: the form did not come from a page of ${origin}.`));
-    const { token } = (request.body ?? {}) as { readonly token?: unknown };
-    try {
-      await admit(await verify(new Secret(typeof token === "string" ? token.trim() : "")), request, response);
-    } catch (error) {
-      if (!(error instanceof FailureError)) throw error;
-      logger.warn("a sign-in with a personal token failed", { why: error.message });
-      sendPage(response, { ...formPage(error.message), status: error.reason === "denied" ? 403 : 503 });
-    }
-  });
+  router.post(
+    "/",
+    requireOwnPage(signIn),
+    express.urlencoded({ extended: false, limit: "4kb" }),
+    async (request, response) => {
+      const { token } = (request.body ?? {}) as { readonly token?: unknown };
+      try {
+        await admit(await signIn.verify(new Secret(typeof token === "string" ? token.trim() : "")), request, response);
+      } catch (error) {
+        if (!(error instanceof FailureError)) throw error;
+        logger.warn("a sign-in with a personal token failed", { why: error.message });
+        sendPage(response, { ...formPage(error.message), status: error.reason === "denied" ? 403 : 503 });
+      }
+    },
+  );
   return router;
 }
 

@@ -66,12 +66,12 @@ describe("whoIsThere", () => {
     expect(await fixture.who()).toMatchObject({ id: "alice", role: "responder" });
   });
 
-  it("goes by the configuration of the moment, and by the last good one", async () => {
+  it("goes by the configuration of the moment, in which an invalid list gives no role", async () => {
     await using fixture = await open({ people: [{ name: "alice", role: "admin", cli: terminalUser() }] });
     await fixture.configure({ people: [{ name: "alice", role: "viewer", cli: terminalUser() }] });
     expect((await fixture.who()).role).toBe("viewer");
     await fixture.configure({ people: "nobody" });
-    expect((await fixture.who()).role).toBe("viewer");
+    expect((await fixture.who()).role).toBeUndefined();
     await fixture.configure({});
     expect(await fixture.who()).toMatchObject({ id: `cli:${terminalUser()}`, role: undefined });
   });

@@ -2,25 +2,25 @@ import { createHash } from "node:crypto";
 import { describe, expect, it } from "@jest/globals";
 import { Secret } from "../../../src/lib/secret.ts";
 import type { Identity } from "../../../src/people/access/identity.ts";
+import type { Admission } from "../../../src/people/identity/session-records.ts";
 import { createSessions, revokeAllSessions } from "../../../src/people/identity/sessions.ts";
+import { createMemory } from "./session-memory.ts";
 
 const HOUR = 3_600_000;
 const BOB: Identity = { via: "oidc", sub: "1", subject: "bob", claims: [] };
+const LISTED: Admission = { credential: "c", listed: "bob", roleSources: ["person"] };
 const VERIFIER = "v".repeat(43);
 const CHALLENGE = createHash("sha256").update(VERIFIER).digest("base64url");
 
 function start(key = "k".repeat(32)) {
-  const fixture = { now: Date.UTC(2026, 0, 1), key };
-  const [texts, used] = [new Map<string, string>(), new Set<string>()];
+  const fixture = { now: Date.UTC(2026, 0, 1), key, loadedAt: 1, admission: LISTED };
+  const { memory, texts } = createMemory();
   const sessions = createSessions({
     readKey: async () => new Secret(fixture.key),
     lengthMs: HOUR,
     clock: { now: () => fixture.now },
-    memory: {
-      get: async (name) => texts.get(name),
-      put: async (name, text) => void texts.set(name, text),
-      first: async (name) => !used.has(name) && Boolean(used.add(name)),
-    },
+    readAdmissions: async () => ({ of: () => fixture.admission, loadedAt: fixture.loadedAt }),
+    memory,
   });
   return { fixture, sessions, texts, session: sessions.begin(BOB) };
 }
@@ -112,12 +112,55 @@ describe("the end of a session", () => {
   it("by a restore reaches every earlier session, and no later one", async () => {
     const { fixture, sessions, texts, session } = start();
     const use = async (held: typeof session) => await sessions.read("browser", await sessions.write("browser", held));
-    const ofVersionOne = { ...session, beganAt: undefined };
-    expect(await use(ofVersionOne)).toEqual(ofVersionOne);
+    expect(await use(session)).toEqual(session);
 
     await revokeAllSessions({ put: async (key, text) => void texts.set(key, text) }, (fixture.now += 1));
 
-    for (const earlier of [session, ofVersionOne]) await expect(use(earlier)).rejects.toThrow("restored");
-    expect((await use(sessions.begin(BOB))).identity).toEqual(BOB);
+    await expect(use(session)).rejects.toThrow("restored");
+    expect((await use(sessions.begin(BOB))).identity).toMatchObject(BOB);
+  });
+});
+
+describe("a session's admission", () => {
+  it.each<[string, Partial<Admission>, Partial<Admission>]>([
+    ["another credential", {}, { credential: "other" }],
+    ["a person who is no longer listed", {}, { listed: undefined }],
+    ["a person who is listed now", { listed: undefined }, {}],
+    ["a lost source of a role", { roleSources: ["person", "group:night"] }, { roleSources: ["group:night"] }],
+    ["a first role", { roleSources: [] }, {}],
+  ])("ends for good with %s, even if the session is not used meanwhile", async (_change, before, after) => {
+    const { fixture, sessions, session } = start();
+    fixture.admission = { ...LISTED, ...before };
+    const token = await sessions.write("browser", session);
+
+    fixture.admission = { ...LISTED, ...after };
+    expect(await sessions.sweep()).toEqual([]);
+    fixture.admission = { ...LISTED, ...before };
+
+    await expect(sessions.read("browser", token)).rejects.toMatchObject({ reason: "denied" });
+  });
+
+  it("is refused by a replica with an older configuration, but is not ended by it", async () => {
+    const { fixture, sessions, session } = start();
+    const token = await sessions.write("browser", session);
+
+    Object.assign(fixture, { loadedAt: 0, admission: { ...LISTED, listed: undefined } });
+    await sessions.sweep();
+    await expect(sessions.read("browser", token)).rejects.toMatchObject({ reason: "denied" });
+    Object.assign(fixture, { loadedAt: 2, admission: LISTED });
+
+    expect(await sessions.read("browser", token)).toEqual(session);
+  });
+
+  it("is needed, and is removed from the store some time after the session has expired", async () => {
+    const [{ fixture, sessions, texts, session }, other] = [start(), start()];
+    const token = await sessions.write("browser", session);
+    await expect(other.sessions.read("browser", token)).rejects.toMatchObject({ reason: "denied" });
+    await sessions.end(session);
+
+    fixture.now += 3 * HOUR;
+    await sessions.sweep();
+
+    expect(texts.size).toBe(0);
   });
 });

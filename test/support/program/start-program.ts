@@ -5,7 +5,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { call } from "../../cli/captured-io.ts";
 import { sendAlert, type Webhook } from "../send-alert.ts";
 import { install, type Cluster, type Installation, type InstallOptions } from "./install.ts";
-import { settingsOf } from "./settings.ts";
+import { settingsOf, usableSettingsOf } from "./settings.ts";
 
 /** sealwatch in this process, with its installation. */
 export type Program<C> = Installation<C> & {
@@ -59,8 +59,9 @@ async function startRestartable(
 ): Promise<Pick<Program<Cluster>, "app" | "log" | "stopApp">> {
   const lines: string[] = [];
   const logger = createLogger("debug", { write: (line: string) => void lines.push(line) });
-  const start = async () => await startReadyApp({ settings: await settingsOf(file, env), env, logger });
-  let running = await start();
+  const start = async (load: typeof usableSettingsOf) =>
+    await startReadyApp({ settings: await load(file, env), env, logger });
+  let running = await start(settingsOf);
   const app: ReadyApp = {
     address: running.address,
     parts: () => running.parts(),
@@ -77,7 +78,7 @@ async function startRestartable(
   const startAgain = async (): Promise<void> => {
     const text = await readFile(file, "utf8");
     await writeFile(file, text.replace("listen: 127.0.0.1:0\n", `listen: ${new URL(app.address).host}\n`));
-    running = await start();
+    running = await start(usableSettingsOf);
     await waitForReadiness(app);
   };
   return { app, log: () => lines.join(""), stopApp: async () => await app.stop().then(() => startAgain) };

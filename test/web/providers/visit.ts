@@ -1,9 +1,14 @@
-type Sent = { readonly form?: Record<string, string>; readonly headers?: Record<string, string> };
+type Sent = {
+  readonly form?: Record<string, string>;
+  readonly headers?: Record<string, string>;
+  /** Follows no redirect, so that the provider cannot sign the visitor in again. */
+  readonly stays?: true;
+};
 
 /** A browser without scripts. It follows redirects and, as all servers are on one host, has one set of cookies. */
 export function newVisitor() {
   const cookies = new Map<string, string>();
-  const visit = async (url: string, { form, headers }: Sent = {}): Promise<Visited> => {
+  const visit = async (url: string, { form, headers, stays }: Sent = {}): Promise<Visited> => {
     const response = await fetch(url, {
       redirect: "manual",
       headers: { Cookie: [...cookies.values()].join("; "), Origin: new URL(url).origin, ...headers },
@@ -17,7 +22,7 @@ export function newVisitor() {
     }
     const html = await response.text();
     const next = response.headers.get("Location");
-    if (next !== null) return await visit(new URL(next, url).href);
+    if (next !== null && !stays) return await visit(new URL(next, url).href);
     const text = html.replaceAll(/<style>[^]*<\/style>|<[^>]*>/gu, " ").replaceAll("&#39;", "'");
     return { url, status: response.status, html, text: text.replaceAll(/\s+/gu, " ") };
   };
