@@ -185,12 +185,12 @@ describeOnBoth(["vault", "openbao"], "old disks that return as members", (produc
     const { cluster } = fixture;
     const [a, b, c] = cluster.nodes;
     const old = { elections: 4, writes: 20 };
-    await rebuild(cluster, { old, writes: 20, observe: fixture.scrape, raisesIndex: true });
+    await rebuild(cluster, { old, writes: 200, observe: fixture.scrape, raisesIndex: true });
 
     await a.kill();
     await startOnOldDisks([b, c]);
     for (const node of [b, c]) await node.unseal();
-    await repeat(300, async (turn) => await write(cluster, `kv/later-${turn}`, { kept: "yes" }));
+    await repeat(400, async (turn) => await write(cluster, `kv/later-${turn}`, { kept: "yes" }));
     for (const node of [b, c]) await restart(node);
 
     expect(await countNew(cluster)).toBe(0);

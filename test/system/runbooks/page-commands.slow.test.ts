@@ -68,6 +68,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "the commands on the runbooks' p
     await printedBy("${program} operator raft snapshot save FILE.snap");
     expect(await printedBy("sealwatch snapshot inspect FILE.snap")).toContain("intact");
     await printedBy("sealwatch snapshot inspect ${inputs.snapshot}");
+    await printedBy("${program} operator raft snapshot save NAME-manual.snap");
+    expect(await printedBy("sealwatch snapshot inspect NAME-manual.snap")).toContain("intact");
 
     await printedBy("${program} write sys/quotas/rate-limit/high-latency path=MOUNT rate=RATE");
     expect(await statusOf("sys/quotas/rate-limit/high-latency")).toBe(200);
