@@ -65,9 +65,19 @@ function endsInValue(before: string): boolean {
   return isInQuotes || isInBlock(before);
 }
 
-/** Whether the line continues a value of the previous line. Go indents the further lines of a panic with a tab. */
+/** Docker Compose pads the name of a service. Its output may itself be behind the tag of a syslog or of `grep`. */
+const PADDED_NAME = /(?<=(?:^|: ?)[a-z][\w.-]*) +\|/iu;
+
+/**
+ * hclog begins each line of a value with `|`, and Go indents the further lines of a panic with a tab. In a prefix, these
+ * characters follow a name.
+ */
+const BLOCK_MARK = /(?<![^\s\]:|>)}] {0,2})\||(?:^|[\s:])\t/u;
+
+/** Whether the line continues a value of the previous line, behind any prefix. */
 export function isInBlock(line: string): boolean {
   const length = commonPrefixLength(line);
   const rest = line.slice(length);
-  return rest.startsWith("\t") || (isContinuation(rest) && (length === 0 || rest.startsWith(" ")));
+  if (isContinuation(rest) && (length === 0 || rest.startsWith(" "))) return true;
+  return BLOCK_MARK.test(line.slice(0, MAX_PREFIX).replace(PADDED_NAME, "|"));
 }

@@ -2,6 +2,7 @@ import type { Timestamp } from "../lib/clock.ts";
 import { parseJson } from "../lib/json.ts";
 import { timeOf, type AuditEntry } from "./audit-entry.ts";
 import { findLineStart, visibleText } from "./line-start.ts";
+import { isServerJson } from "./server-text.ts";
 import { TAIL_BYTES } from "./split-lines.ts";
 
 /** JSON that has the type, the path and the time of an audit record. */
@@ -48,7 +49,7 @@ function withoutPrefix(text: string): string {
 export function toEntry(json: AuditEntry): TimedEntry | undefined {
   if ((json.type !== "request" && json.type !== "response") || typeof json.request?.path !== "string") return undefined;
   const at = timeOf(json);
-  return Number.isNaN(at) ? undefined : { entry: json as TimedEntry["entry"], at };
+  return Number.isNaN(at) || isServerJson(json) ? undefined : { entry: json as TimedEntry["entry"], at };
 }
 
 const REQUEST_START = /^\{"time":"[^"]+","type":"request",/u;

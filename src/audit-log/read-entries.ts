@@ -1,6 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { HASH_PREFIX } from "./audit-record.ts";
 import { parseLine, parseObject, type TimedEntry } from "./parse-entry.ts";
+import { createServerTextFilter, isServerJson } from "./server-text.ts";
 import { createPartJoiner, unwrapCri, unwrapJson, type LogLine } from "./unwrap-line.ts";
 
 /** Responses that list a whole cluster are longer, but the fields that we need come first. */
@@ -29,6 +30,7 @@ const OPEN_BRACE = 0x7b;
 
 /** Finds the records in lines, however they were wrapped and split during shipping. */
 export function createEntryReader({ maxBytes, skips, onEntry, onFlaw }: ReaderOptions): EntryReader {
+  const isServerText = createServerTextFilter();
   const found = (record: TimedEntry, line: LogLine, text: string): void => {
     // The cut of a long line may lie inside a character.
     if (text.includes("\uFFFD") && !line.cut && !isUtf8(line.bytes)) onFlaw("not-utf8", line);
@@ -41,7 +43,9 @@ export function createEntryReader({ maxBytes, skips, onEntry, onFlaw }: ReaderOp
     const glued = line.starts === undefined ? undefined : splitJoinedLines(line);
     if (glued !== undefined) return glued.forEach(read);
     const text = line.bytes.toString("utf8");
-    if (!skips(text, line)) readJson(text, line, mayUnwrap);
+    if (skips(text, line)) return;
+    if (isServerText(text, line.file)) onFlaw("foreign", line);
+    else readJson(text, line, mayUnwrap);
   };
   const readJson = (text: string, line: LogLine, mayUnwrap: boolean): void => {
     const { record, json, isPartial } = parseLine(text, line.cut);
@@ -66,7 +70,8 @@ export function createEntryReader({ maxBytes, skips, onEntry, onFlaw }: ReaderOp
  * not lost too.
  */
 function splitJoinedLines({ starts = [], ...line }: LogLine): readonly LogLine[] | undefined {
-  if (starts.length === 0 || line.cut) return undefined;
+  // In a line of text, a client can pad its imitation of a record so that a part begins with it.
+  if (starts.length === 0 || line.cut || line.bytes[0] !== OPEN_BRACE) return undefined;
   const isWhole = (from: number, to?: number): boolean =>
     parseObject(line.bytes.toString("utf8", from, to)) !== undefined;
   if (isWhole(0)) return undefined;
@@ -82,6 +87,7 @@ function splitJoinedLines({ starts = [], ...line }: LogLine): readonly LogLine[]
 }
 
 function looksLikeRecord(text: string, json: object | undefined): boolean {
+  if (json !== undefined && isServerJson(json)) return false;
   const isBrokenJson = json === undefined && (/^\{\s*"/u.test(text) || /["}\]]\}$/u.test(text));
   return isBrokenJson || text.includes(HASH_PREFIX) || /"(?:request|auth)\\?": ?\{/u.test(text);
 }

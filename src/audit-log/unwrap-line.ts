@@ -1,5 +1,6 @@
 import { isRecord } from "../lib/json.ts";
 import { toEntry, type TimedEntry } from "./parse-entry.ts";
+import { isServerJson } from "./server-text.ts";
 import { createLineBuffer, type Line, type LineBuffer } from "./split-lines.ts";
 
 /** The payload of a container runtime or a shipper: a line of the audit device, or a piece of one. */
@@ -15,7 +16,7 @@ type Part = {
 type Unwrapped = { readonly record: TimedEntry } | { readonly part: Part } | { readonly omitted: true };
 
 /** `TIME stdout P TEXT`, as containerd and CRI-O write it: `P` is a partial line, `F` a full one or the last part. */
-const CRI_PREFIX = /^\S+ (?<stream>stdout|stderr) (?<tag>[PF])(?::\S*)?(?: |$)/u;
+const CRI_PREFIX = /^[^\s|]+ (?<stream>stdout|stderr) (?<tag>[PF])(?::\S*)?(?: |$)/u;
 
 /**
  * Reads a line in the log format of Kubernetes' container runtimes. The part stays bytes: the cut may lie inside a
@@ -45,6 +46,7 @@ const MAX_DEPTH = 3;
 
 /** Finds the payload in a shipper's JSON. A record that the shipper has parsed takes precedence over text. */
 export function unwrapJson(wrapper: object, depth = 1): Unwrapped | undefined {
+  if (isServerJson(wrapper)) return undefined;
   const fields = wrapper as Fields;
   const payloads = PAYLOAD_KEYS.map((key) => fields[key]);
   const objects = depth < MAX_DEPTH ? payloads.filter(isRecord) : [];
