@@ -13,6 +13,10 @@ export function addInitCommand(program: Command, cli: Cli): void {
       "Let this person approve changes. With Slack, write NAME=MEMBER_ID. Repeat this option for each person. The first person becomes the admin",
       collect,
     )
+    .option(
+      "--break-glass",
+      "Let the admin pass any gate alone, with a recorded reason. A team of one needs this for a step-down or a seal",
+    )
     .option("--watch-only", "Give sealwatch read access only. Runbooks then show each command for a person to run")
     .option("--name <name>", "Use this name for the cluster in alerts and approvals. Default: Vault's cluster_name")
     .option(

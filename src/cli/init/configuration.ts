@@ -125,7 +125,7 @@ function tlsOf(plan: Plan): NonNullable<ClusterInput["tls"]> {
 }
 
 /**
- * Relaxes the approval rules just enough for this many people to pass every gate. The first person becomes an admin,
+ * Two people can pass every gate only if the starter gives one of two approvals. The first person becomes an admin,
  * because only an admin can break a lock.
  */
 function accessOf(plan: Plan): NonNullable<ConfigInput["access"]> {
@@ -139,7 +139,7 @@ function accessOf(plan: Plan): NonNullable<ConfigInput["access"]> {
       token: secret(plan, tokenFile),
     })),
     ...(people.length === 2 && { starterMayApprove: true }),
-    ...(people.length === 1 && { breakGlass: { enabled: true } }),
+    ...(plan.hasBreakGlass && { breakGlass: { enabled: true } }),
   };
 }
 
@@ -158,7 +158,7 @@ const COMMENTS: Comments = {
   access: "Each person signs in with their token. An admin may also break a cluster's lock.",
   "access.starterMayApprove":
     "A destructive call needs two approvals, so the starter gives one. Remove this with a third approver.",
-  "access.breakGlass": "You approve alone, with a reason that is recorded. Remove this with a second approver.",
+  "access.breakGlass": "An admin can pass any gate alone, with a reason that is recorded.",
 };
 
 export function configurationText(plan: Plan): string {

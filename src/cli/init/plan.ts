@@ -32,6 +32,7 @@ export type Plan = {
   readonly slackChannel: string | undefined;
   readonly hasDirectMessages: boolean;
   readonly isWatchOnly: boolean;
+  readonly hasBreakGlass: boolean;
   readonly logShipper: ShipperName | undefined;
   /** Set if the cluster has no audit device that sealwatch can follow. */
   readonly newAuditDevice: NewAuditDevice | undefined;
@@ -67,6 +68,7 @@ export function makePlan(found: DiscoveredCluster, answers: Answers, hasAlertman
     slackChannel,
     hasDirectMessages: answers.directMessages !== false,
     isWatchOnly: answers.watchOnly === true,
+    hasBreakGlass: answers.breakGlass === true,
     logShipper: answers.logShipper,
     newAuditDevice: planAuditDevice(found, answers),
     helm: helm === undefined ? undefined : { namespace: helm, image },

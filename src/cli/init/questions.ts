@@ -26,7 +26,12 @@ type Single =
 type Repeated = "approver" | "node";
 
 /** Flags for which there is no question. */
-type Options = { readonly logShipper?: ShipperName; readonly watchOnly?: boolean; readonly directMessages?: boolean };
+type Options = {
+  readonly logShipper?: ShipperName;
+  readonly watchOnly?: boolean;
+  readonly breakGlass?: boolean;
+  readonly directMessages?: boolean;
+};
 
 export type Answers = Options & { readonly [Key in Single]?: string } & {
   readonly [Key in Repeated]?: readonly string[];
@@ -151,6 +156,24 @@ function whyNotApprover(value: string, { slackChannel }: Answers): string | unde
     : "with Slack, write NAME=MEMBER_ID, such as alice=U012AB3CD (Copy member ID, in their profile), or NAME=none";
 }
 
+function flagOf(key: string): string {
+  return `--${key.replaceAll(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`)}`;
+}
+
+/**
+ * One line for each flag that lacks a value. A shell variable that is not set leaves an empty value, an empty item in a
+ * list, or the next flag as the value.
+ */
+export function findEmptyFlags(flags: InitFlags): readonly string[] {
+  return Object.entries(flags).flatMap(([key, given]) => {
+    const texts = [given].flat().filter((each) => typeof each === "string");
+    const values = isRepeated(key) ? texts.flatMap((text) => text.split(",")) : texts;
+    return values.some((value) => /^\s*(?:$|--)/u.test(value))
+      ? [`cannot use ${flagOf(key)}: a value is empty; if it comes from a shell variable, check that the variable is set`]
+      : [];
+  });
+}
+
 /** The complete answers, or one line for each flag that is missing or wrong. */
 export async function ask(
   { io, signal }: Cli,
@@ -162,7 +185,7 @@ export async function ask(
   let isAsking = io.interactive;
   for (const question of QUESTIONS) {
     const { key, text, need } = question;
-    const flag = `--${key.replaceAll(/[A-Z]/gu, (letter) => `-${letter.toLowerCase()}`)}`;
+    const flag = flagOf(key);
     let values = valuesOf(question, flags[key] ?? []);
     const needed = values.length > 0 ? "no" : need(answers, found);
     if (needed !== "no" && isAsking && mistakes.length === 0) {
@@ -204,7 +227,7 @@ async function askOne(
   }
 }
 
-function isRepeated(key: Question["key"]): boolean {
+function isRepeated(key: string): boolean {
   return key === "approver" || key === "node";
 }
 

@@ -10,6 +10,7 @@ import type { LogFiles } from "./local-servers.ts";
 import type { Plan } from "./plan.ts";
 import type { InitFlags } from "./questions.ts";
 import type { DiscoveredCluster } from "./read-cluster.ts";
+import { describeGates } from "./team.ts";
 import type { NewFile } from "./write-files.ts";
 
 export function foundLine({ product, version, size }: DiscoveredCluster): string {
@@ -132,12 +133,11 @@ function logNote(plan: Plan): string {
     : `The server logs are connected, and so are the audit logs once you have applied ${ADDITIONS_FILE}.`;
 }
 
-function teamNote({ people, isWatchOnly }: Plan): string | undefined {
-  if (isWatchOnly)
-    return "sealwatch only watches. When a runbook reaches a change, it shows the command after the approval, and a person runs it.";
-  if (people.length === 1)
-    return "With one approver, no one checks your changes: break-glass is on. Add a second soon.";
-  return people.length === 2 ? "With two approvers, a destructive call such as a seal needs both of you." : undefined;
+const WATCH_ONLY_NOTE =
+  "sealwatch only watches. When a runbook reaches a change, it shows the command after the approval, and a person runs it.";
+
+function teamNote(plan: Plan): string | undefined {
+  return [...(plan.isWatchOnly ? [WATCH_ONLY_NOTE] : []), ...describeGates(plan)].join(" ") || undefined;
 }
 
 /** A terminal on the host is identified by its user name, which `init` can match only to an approver of that name. */

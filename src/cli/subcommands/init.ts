@@ -8,7 +8,7 @@ import { configurationOf } from "../init/configuration.ts";
 import { SCRIPT_FILE } from "../init/file-names.ts";
 import { filesOf, mainFile } from "../init/files.ts";
 import { makePlan, type Plan } from "../init/plan.ts";
-import { ask, type InitFlags } from "../init/questions.ts";
+import { ask, findEmptyFlags, type InitFlags } from "../init/questions.ts";
 import { readCluster } from "../init/read-cluster.ts";
 import { foundLine, summary } from "../init/summary.ts";
 import { refuseExisting, writeNewFiles } from "../init/write-files.ts";
@@ -29,6 +29,8 @@ export async function init(cli: Cli, flags: InitFlags): Promise<number> {
 
 async function setUp(cli: Cli, flags: InitFlags): Promise<number> {
   const { io, env, signal } = cli;
+  const [empty] = findEmptyFlags(flags);
+  if (empty !== undefined) throw refusal(empty);
   refuseStrayFlags(flags);
   await refuseExisting(flags.out, [mainFile(flags), SCRIPT_FILE]);
   const loading = await loadImplicitConfig({ env });

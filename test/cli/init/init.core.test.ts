@@ -92,14 +92,40 @@ describe("sealwatch init", () => {
     expect((await call(["config", "check", join(fixture.out, "sealwatch.yaml")])).out).toContain("clusters[].backups");
   });
 
-  it("gives one person break-glass, and says so", async () => {
+  it.each([[[]], [["--watch-only"]]])(
+    "tells one person which gates they cannot pass, and leaves break-glass off: %j",
+    async (flags) => {
+      await using fixture = await startInitFixture();
+
+      const { out } = await fixture.init(["--approver", "alice", ...flags]);
+
+      expect((await fixture.config()).access.breakGlass.enabled).toBe(false);
+      for (const text of [out, (await fixture.files())["REVIEW.md"]])
+        expect(text).toMatch(/cannot approve.*access\.people.*access\.breakGlass/u);
+    },
+  );
+
+  it("turns break-glass on when asked, and says so", async () => {
     await using fixture = await startInitFixture();
 
-    expect((await fixture.init(["--approver", "alice"])).out).toContain("break-glass is on");
+    expect((await fixture.init(["--approver", "alice", "--break-glass"])).out).toContain("Break-glass is on");
     expect((await fixture.config()).access).toMatchObject({
       people: [{ role: "admin" }],
       breakGlass: { enabled: true },
     });
+  });
+
+  it("refuses an empty value of every option, as from a variable that is not set", async () => {
+    await using fixture = await startInitFixture();
+    const options = (await call(["init", "--help"])).out.match(/--[\w-]+(?= <)/gu) ?? [];
+    expect(options).toEqual(expect.arrayContaining(["--approver", "--out", "--prometheus-config"]));
+
+    for (const option of options)
+      for (const value of ["", " \t", "--watch-only"]) {
+        const { code, err } = await fixture.init([option, value, ...TWO]);
+        expect([option, value, code, err]).toEqual([option, value, 2, expect.stringContaining(option)]);
+      }
+    expect(await fixture.files()).toEqual({});
   });
 
   it.each([
@@ -147,6 +173,8 @@ describe("sealwatch init", () => {
     [["--approver", "Smith, John"], "one person or two"],
     [["--approver", "bob", "--approver", "van der Berg, Élise"], "one person or two"],
     [["--slack-channel", "C0VAULT", "--approver", "Smith, John=U01"], "one person or two"],
+    [["--approver", ",bob"], "empty"],
+    [["--approver", "alice, "], "empty"],
     [["--approver", "bob,Bob"], "same name twice"],
     [["--approver", "hvs.CAESIJ1234567890abcdefghijklmnop"], "looks like a Vault token"],
     [["--approver", "a\nb"], "line break"],

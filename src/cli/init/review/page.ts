@@ -4,6 +4,7 @@ import { postsProblems } from "../../../config/sections/slack.ts";
 import { requirementsOf, scopesFor } from "../../../slack/setup/needs.ts";
 import { ADDITIONS_FILE, SCRIPT_FILE } from "../file-names.ts";
 import type { Plan } from "../plan.ts";
+import { describeGates } from "../team.ts";
 import type { NewFile } from "../write-files.ts";
 import { alertSections } from "./alerts.ts";
 import { bullets, code, codes } from "./markdown.ts";
@@ -24,23 +25,18 @@ export async function reviewPage(plan: Plan, settings: Settings, files: readonly
 }
 
 function overview(
-  { helm, listen, isWatchOnly, found }: Plan,
+  plan: Plan,
   { access, clusters }: Config,
   files: readonly NewFile[],
 ): readonly string[] {
+  const { helm, listen, isWatchOnly, found } = plan;
   const [mount = ""] = clusters.flatMap(({ auth }) => auth?.mount ?? []);
   const approvers = `${codes(access.people.map(({ name }) => name))} may approve.`;
   return [
     isWatchOnly
       ? "**sealwatch only watches.** It gets no right to change the cluster."
       : "**sealwatch watches, and makes changes that people approve.**",
-    [
-      approvers,
-      ...(access.breakGlass.enabled
-        ? ["Break-glass is on: one person can pass a gate alone, with a recorded reason."]
-        : []),
-      ...(access.starterMayApprove === true ? ["The starter of a run may give one of two approvals."] : []),
-    ].join(" "),
+    [approvers, ...describeGates(plan)].join(" "),
     `${code(SCRIPT_FILE)} writes the policies below, and ${isWatchOnly ? "one login" : "two logins"} at ${code(`auth/${mount}`)}. It enables that auth method if it is missing.`,
     files.some(({ path }) => path === ADDITIONS_FILE)
       ? `${code(ADDITIONS_FILE)} has what the servers themselves lack. Read it too.`
