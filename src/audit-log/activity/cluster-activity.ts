@@ -11,6 +11,7 @@ import { Credentials, StoredCredentials } from "./credentials.ts";
 import { Flow, Flows } from "./flows.ts";
 import { ForwardFilter } from "./forward-filter.ts";
 import { LoginNames } from "./login-names.ts";
+import { OwnProbes } from "./own-probes.ts";
 import { parseRequest, type ParsedRequest } from "./parse-request.ts";
 import { PendingRefusals } from "./pending-refusals.ts";
 import { PolicyHolder, PolicyHolders } from "./policy-holders.ts";
@@ -65,6 +66,7 @@ export class ClusterActivity {
   readonly #options: ActivityOptions;
   readonly #credentials = new Credentials();
   readonly #users = new LoginNames();
+  readonly #probes = new OwnProbes();
   readonly #flows = new Flows();
   readonly #holders = new PolicyHolders();
   readonly #changes = new ChangeLog();
@@ -84,6 +86,7 @@ export class ClusterActivity {
     const request = parseRequest(entry, node, at, { credentials: this.#credentials, users: this.#users });
     if (request === undefined || request.at > this.#options.clock.now() + MAX_AHEAD_MS) return;
     this.#since = Math.min(this.#since, request.at);
+    if (this.#probes.isProbe(request)) return;
     this.#holders.add(entry, request);
     if (entry.type === "request" && !isUnanswered(entry)) return this.#refusals.hold(entry, request);
     this.#refusals.drop(entry);

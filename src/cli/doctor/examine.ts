@@ -18,6 +18,7 @@ import { nativeSamples } from "../../exporter/native/samples.ts";
 import { afterLimit, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { untilAborted } from "../../lib/deadline.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
+import { newProbeMark } from "../../lib/probe-mark.ts";
 import { timeoutSignal } from "../../lib/running-time.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { OperatorEnd, Product, VaultCluster } from "../../vault/cluster.ts";
@@ -153,10 +154,7 @@ export async function examineCluster(options: ExaminationOptions): Promise<Omit<
     outcome(cluster.activeNode(limits)),
     cluster.product(limits),
   ]);
-  const probes = maskForeignNodes(
-    cluster,
-    observations.map(({ probe }) => probe),
-  );
+  const probes = maskForeignNodes(cluster, observations);
   // The diagnosis runs after the probes. In parallel, its requests could time out on slow storage or a busy machine.
   const evaluation = await options.diagnose(cluster, { signal: new AbortController().signal });
   const claimed =
@@ -171,10 +169,7 @@ export async function examineCluster(options: ExaminationOptions): Promise<Omit<
   const known = hasToken(config) && !isSecondary;
   const token = known ? await examineToken(leader, options, limits) : undefined;
   const nodes = await Promise.all(
-    observations.map(async (observation, index): Promise<NodeExam> => {
-      const probe = probes[index] ?? observation.probe;
-      return { ...observation, probe, tokenMetrics: known ? await tokenMetricsOf(probe, limits) : undefined };
-    }),
+    probes.map(async (probe) => await examineMetrics(probe, known, limits)),
   );
   const operator = leader === undefined ? undefined : await tryOperator(options, limits);
   const operatorToken = await tryOperatorToken(leader, options, limits);
@@ -220,15 +215,13 @@ async function observeNode(
   node: VaultNode,
   { cluster, clock, timers, onSlow }: ExaminationOptions,
   limits: Limits,
-): Promise<Omit<NodeExam, "tokenMetrics">> {
+): Promise<NodeProbe> {
   const cancelNotice = afterLimit(timers, SLOW_MS, () => onSlow(node.name));
   const alone = { ...cluster, nodes: [node] };
   const [probe] = await probeNodes({ cluster: alone, clock, timeoutMs: PROBE_MS, signal: limits.signal });
   cancelNotice();
   if (probe === undefined) throw new Error(`there is no probe of ${node.name}`);
-  const responds = probe.failure === undefined;
-  const openMetrics = responds ? await outcome(nativeSamples(withoutToken(node), METRIC_NAMES, limits)) : undefined;
-  return { probe, openMetrics };
+  return probe;
 }
 
 /**
@@ -243,12 +236,27 @@ function ifOurs(active: Outcome<VaultNode>, probes: readonly NodeProbe[], { node
   return failure === undefined || isOurs ? active : { failure };
 }
 
-async function tokenMetricsOf({ node, state }: NodeProbe, limits: Limits): Promise<NodeExam["tokenMetrics"]> {
-  return isUnsealed(state) ? await outcome(nativeSamples(node, METRIC_NAMES, limits)) : undefined;
+async function examineMetrics(probe: NodeProbe, usesToken: boolean, limits: Limits): Promise<NodeExam> {
+  const { node, state, failure } = probe;
+  const read = async (from: VaultNode) => await outcome(nativeSamples(from, METRIC_NAMES, limits));
+  const takesToken = usesToken && isUnsealed(state);
+  const [tokenMetrics, openMetrics] = await Promise.all([
+    takesToken ? read(node) : undefined,
+    failure === undefined ? read(withoutToken(node, takesToken)) : undefined,
+  ]);
+  return { probe, tokenMetrics, openMetrics };
 }
 
-function withoutToken(node: VaultNode): VaultNode {
-  return { ...node, stream: async (endpoint, options) => await node.stream({ ...endpoint, token: "none" }, options) };
+/** Most servers refuse the request without a token, so it is announced as a probe if there is a token for that. */
+function withoutToken(node: VaultNode, announces: boolean): VaultNode {
+  return {
+    ...node,
+    stream: async (endpoint, options) => {
+      const mark = newProbeMark();
+      if (announces) await outcome(node.read({ ...tokenLookupSelf, query: mark }, options));
+      return await node.stream({ ...endpoint, query: { ...endpoint.query, ...mark }, token: "none" }, options);
+    },
+  };
 }
 
 async function examineToken(

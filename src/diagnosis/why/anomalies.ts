@@ -177,7 +177,11 @@ function ofHandshakes(context: WhyContext): readonly Anomaly[] {
   );
 }
 
-/** Finds monitors, such as sealwatch. A monitor reads whatever its token allows, so refusals are normal for it. */
+/**
+ * Finds monitors, such as sealwatch. A monitor reads whatever its token allows, so refusals are normal for it. Any client
+ * can request a monitor's path, so only those count whose policy allows it.
+ */
 export function findMonitors(flows: readonly Flow[]): ReadonlySet<string> {
-  return new Set(flows.filter((flow) => isMonitoring(flow) && flow.caller !== "").map(({ caller }) => caller));
+  const isAllowed = ({ series, latest }: Flow): boolean => lastOf(series, "ok") > 0 || latest?.sample.stage === "mount";
+  return new Set(flows.filter((flow) => isMonitoring(flow) && flow.caller !== "" && isAllowed(flow)).map(({ caller }) => caller));
 }

@@ -1,5 +1,6 @@
 import { wait, type Timers } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
+import { newProbeMark, type ProbeMark } from "../../lib/probe-mark.ts";
 import type { Secret } from "../../lib/secret.ts";
 import { renderPolicyRule, type PolicyRule } from "../../lib/vault-policy.ts";
 import type { CallOptions, VaultTransport } from "../call.ts";
@@ -11,6 +12,8 @@ type HeldCredential = {
   readonly minted: Secret | undefined;
   readonly namespace: string | undefined;
 };
+
+type MarkedCredential = HeldCredential & { readonly mark: ProbeMark };
 
 type RevokeDependencies = {
   /** Chooses the active node, else any unsealed one; throws `sealed` if there is none. */
@@ -41,10 +44,11 @@ export async function revokeCredential(
   const over = new AbortController();
   const limits = { timeoutMs: CALL_MS, signal: over.signal };
   const cancel = timers.after(TOTAL_MS, () => over.abort());
+  const marked = { ...held, mark: newProbeMark() };
   let last: FailedAttempt = { why: "there was no time", response: "unheard", hopeless: false };
   try {
     while (!over.signal.aborted && !last.hopeless) {
-      const attempt = await tryToRevoke(held, last.response, { choose, limits });
+      const attempt = await tryToRevoke(marked, last.response, { choose, limits });
       if ("verifiedBy" in attempt) return attempt;
       // An attempt that was aborted at the deadline says nothing about the cluster.
       if (!over.signal.aborted) last = attempt;
@@ -66,7 +70,7 @@ type RevokeResponse = "revoked" | "denied" | "unheard";
 type FailedAttempt = { readonly why: string; readonly response: RevokeResponse; readonly hopeless: boolean };
 
 async function tryToRevoke(
-  held: HeldCredential,
+  held: MarkedCredential,
   before: RevokeResponse,
   { choose, limits }: Pick<RevokeDependencies, "choose"> & { readonly limits: CallOptions },
 ): Promise<{ readonly verifiedBy: string } | FailedAttempt> {
@@ -96,13 +100,13 @@ const WHY_ALIVE: Readonly<Record<RevokeResponse, string>> = {
 /** A 403 is final only on the active node: a standby that lags behind may not know the token yet. */
 async function revoke(
   transport: VaultTransport,
-  { login, namespace }: HeldCredential,
+  { login, namespace, mark }: MarkedCredential,
   limits: CallOptions,
 ): Promise<RevokeResponse> {
   const { path } = REVOKE_SELF;
   const where = namespace === undefined ? {} : { namespace };
   try {
-    await transport.request({ ...limits, ...where, method: "POST", path, body: {}, token: login });
+    await transport.request({ ...limits, ...where, method: "POST", path, body: mark, token: login });
     return "revoked";
   } catch (error) {
     if (!(error instanceof FailureError) || error.reason !== "denied") throw error;
@@ -110,7 +114,7 @@ async function revoke(
   }
 }
 
-async function areDead(transport: VaultTransport, held: HeldCredential, limits: CallOptions): Promise<boolean> {
+async function areDead(transport: VaultTransport, held: MarkedCredential, limits: CallOptions): Promise<boolean> {
   const tokens = [held.login, ...(held.minted === undefined ? [] : [held.minted])];
   const dead = await Promise.all(tokens.map(async (token) => await isDead(transport, { ...held, token }, limits)));
   return dead.every(Boolean);
@@ -122,12 +126,12 @@ async function areDead(transport: VaultTransport, held: HeldCredential, limits: 
  */
 async function isDead(
   transport: VaultTransport,
-  { token, namespace }: Pick<HeldCredential, "namespace"> & { readonly token: Secret },
+  { token, namespace, mark }: Pick<MarkedCredential, "namespace" | "mark"> & { readonly token: Secret },
   limits: CallOptions,
 ): Promise<boolean> {
   const where = namespace === undefined ? {} : { namespace };
   try {
-    await transport.request({ ...limits, ...where, method: "GET", path: "sys/internal/ui/mounts", token });
+    await transport.request({ ...limits, ...where, method: "GET", path: "sys/internal/ui/mounts", query: mark, token });
     return false;
   } catch (error) {
     if (error instanceof FailureError && error.reason === "denied") return true;

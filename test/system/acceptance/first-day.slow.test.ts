@@ -1,40 +1,21 @@
-import { chmod, mkdir, readdir, readFile, symlink, writeFile } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
 import { terminalUser } from "../../../src/app/system.ts";
 import { findFreePorts } from "../../../src/demo/openbao/free-ports.ts";
-import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { packageRoot } from "../../../src/lib/package/files.ts";
-import { requireBinary } from "../../support/binaries.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { portsOfWorker } from "../../support/ports.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { openShell } from "./admin-shell.ts";
 import { applyAdditions } from "./apply-additions.ts";
-import { runLine, startLine, type Account } from "./quick-start-shell.ts";
+import { runLine, startLine } from "./quick-start-shell.ts";
 
 jest.setTimeout(600_000);
 
 const SLOWLY = { timeoutMs: 120_000, everyMs: 500 };
 const NOBODY = 65_534;
-
-/** An administrator's shell in an empty directory, logged in at a standby if there is one. */
-async function openShell(stack: AsyncDisposableStack, cluster: OpenBaoCluster): Promise<Account> {
-  const { path: home } = stack.use(await temporaryDirectory());
-  await chmod(home, 0o755);
-  await mkdir(join(home, "empty"));
-  await symlink(requireBinary(cluster.product), join(home, cluster.product === "vault" ? "vault" : "bao"));
-  for (const tool of ["prometheus", "alertmanager"] as const) await symlink(requireBinary(tool), join(home, tool));
-  const program = `#!/bin/sh\nexec "${process.execPath}" "${join(packageRoot, "src/main.ts")}" "$@"\n`;
-  await writeFile(join(home, "sealwatch"), program, { mode: 0o700 });
-  await writeFile(join(home, ".vault-token"), cluster.rootToken, { mode: 0o600 });
-  const active = await cluster.activeNode();
-  const { address } = cluster.nodes.find(({ name }) => name !== active.name) ?? active;
-  const env = { PATH: `${home}:/usr/bin:/bin`, HOME: home, VAULT_ADDR: address, VAULT_CACERT: cluster.caFile };
-  return { cwd: join(home, "empty"), env };
-}
 
 /** The test sends each of these requests to the active node, with the token of sealwatch's login. */
 const CHANGES = [

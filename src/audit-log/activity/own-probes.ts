@@ -1,0 +1,31 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import { PROBE_PARAMETER } from "../../lib/probe-mark.ts";
+import { BoundedMap } from "./bounded-map.ts";
+import type { Digest } from "./digest.ts";
+import type { ParsedRequest } from "./parse-request.ts";
+
+/** The only requests that sealwatch sends to see them refused. The mark hides no other request. */
+const PROBES: ReadonlySet<string> = new Set([
+  "read sys/internal/ui/mounts",
+  "read sys/metrics",
+  "update auth/token/revoke-self",
+]);
+
+/** sealwatch uses a mark for at most five seconds. The rest allows for the clocks of different nodes. */
+const VALID_MS = 10_000;
+const MAX_MARKS = 1000;
+
+/** Recognises the refusals that any sealwatch process has provoked on purpose: see `PROBE_PARAMETER`. */
+export class OwnProbes {
+  readonly #marks = new BoundedMap<Digest, Timestamp>(MAX_MARKS, (at) => at);
+
+  /** Must see every request, because it learns the marks from those with a valid token. */
+  isProbe({ at, operation, path, fields, failure, isAnonymous }: ParsedRequest): boolean {
+    const mark = fields.get(PROBE_PARAMETER);
+    if (mark === undefined) return false;
+    if (failure?.stage === "token")
+      return PROBES.has(`${operation} ${path}`) && Math.abs(at - (this.#marks.get(mark) ?? 0)) < VALID_MS;
+    if (isAnonymous !== true) this.#marks.set(mark, at);
+    return false;
+  }
+}
