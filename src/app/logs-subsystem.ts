@@ -33,7 +33,10 @@ export function startLogs(context: MonitoringContext): void {
   parts.begin({
     name: "logs",
     start: async () => {
-      const service = (await import("./server-logs.ts")).openServerLogs(reloadable.config.current, env);
+      const { openServerLogs } = await import("./server-logs.ts");
+      const service = openServerLogs(reloadable.config.current, env, (name) =>
+        context.clusters.byName.get(name)?.authStats?.(),
+      );
       logs.service = service;
       const storeDeadline = timeoutSignal(FIRST_SYNC_MS);
       const synced = Promise.withResolvers<void>();

@@ -1,4 +1,5 @@
 import { ClusterActivity } from "../audit-log/activity/cluster-activity.ts";
+import type { LoginCounts } from "../audit-log/events/setup-period.ts";
 import type { Config } from "../config/schema.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { openWorkload } from "../kubernetes/open-workload.ts";
@@ -33,7 +34,11 @@ export type ServerLogs = {
 };
 
 /** `config` is read at every call, because a reload may change it. */
-export function openServerLogs(config: () => Config, env: KubernetesLogin["env"]): ServerLogs {
+export function openServerLogs(
+  config: () => Config,
+  env: KubernetesLogin["env"],
+  loginCounts?: (cluster: string) => LoginCounts | undefined,
+): ServerLogs {
   const all = new Map<string, Followers>();
   const followersOf = (cluster: string): Followers => {
     const followers = all.get(cluster) ?? createFollowers(openActivity(cluster));
@@ -45,6 +50,7 @@ export function openServerLogs(config: () => Config, env: KubernetesLogin["env"]
       cluster,
       clock: systemClock,
       settings: () => config().auditLog,
+      loginCounts: () => loginCounts?.(cluster),
     });
   const targetsOf = createTargetFinder(config, env);
   return {

@@ -100,7 +100,8 @@ export function loginScript(settings: Settings, { account, clusterId }: ScriptOp
     ...(clusterId === undefined || clusterId === "" ? [] : [clusterGuard(clusterId, program)]),
     account === undefined ? approleFunctions(program, isMovable) : kubernetesFunctions(program),
     roleFunctions(program),
-    ...roles.flatMap((logins) => roleCommands(settings, logins, account)),
+    // The read login comes last, because a running server takes its first success for the end of the setup.
+    ...roles.toReversed().flatMap((logins) => roleCommands(settings, logins, account)),
   ]
     .join("\n")
     .trimEnd();

@@ -19,7 +19,7 @@ const failures = gauge(
 );
 const events = gauge(
   "sealwatch_audit_log_event_timestamp_seconds",
-  `Unix time of the latest event; 0 if none was read in the last day. event is ${AUDIT_EVENT_KINDS.join(", ")}.`,
+  `Unix time of the latest event; 0 if none was read in the last day. Events up to the end of sealwatch's setup are left out. event is ${AUDIT_EVENT_KINDS.join(", ")}.`,
   ["event"],
 );
 const current = gauge(
@@ -50,7 +50,7 @@ export function auditLogFamilies(audit: AuditEvidence | undefined): readonly Fam
   );
   const times = AUDIT_EVENT_KINDS.map((event) => ({
     labels: { event },
-    value: Math.floor((usage.events.find(({ kind }) => kind === event)?.at ?? 0) / 1000),
+    value: Math.floor((usage.events.find(({ kind, at }) => kind === event && at >= usage.alertsFrom)?.at ?? 0) / 1000),
   }));
   return [
     withSamples(requests, outcomes),

@@ -11,6 +11,7 @@ import { administrativeEvent, compilePaths, isCountedDenial, isSecretRead } from
 import { ReadBaseline, WINDOW_MINUTES } from "./read-baseline.ts";
 import { AuditEvent, RecentEvents } from "./recent-events.ts";
 import { MINUTE_MS, minuteOf, RequestTally } from "./request-tally.ts";
+import { LONG_AGO, SetupPeriod, StoredSetup, type LoginCounts } from "./setup-period.ts";
 
 type OutcomeCounts = Record<Exclude<Outcome, "forwarded" | "unanswered">, number>;
 
@@ -18,6 +19,8 @@ type OutcomeCounts = Record<Exclude<Outcome, "forwarded" | "unanswered">, number
 export type Usage = {
   /** The events of the last day, the newest first. */
   readonly events: readonly AuditEvent[];
+  /** Earlier events belong to the setup of sealwatch, and raise no alert. */
+  readonly alertsFrom: Timestamp;
   readonly load: Load;
   /** Requests since this process started, by mount. */
   readonly requests: ReadonlyMap<string, Readonly<OutcomeCounts>>;
@@ -38,6 +41,7 @@ export type UsageOptions = {
   readonly clock: Clock;
   /** Called for every request, because a reload may change the settings. */
   readonly settings?: (() => UsageSettings | undefined) | undefined;
+  readonly loginCounts?: (() => LoginCounts | undefined) | undefined;
 };
 
 type Records = {
@@ -45,7 +49,7 @@ type Records = {
   readonly put?: (key: string, text: string) => Promise<unknown>;
 };
 
-const Shared = z.object({ events: z.array(AuditEvent), load: Load, at: z.number() });
+const Shared = z.object({ events: z.array(AuditEvent), load: Load, at: z.number(), setup: StoredSetup.optional() });
 
 const MAX_MOUNTS = 300;
 const EVENTS_KEPT_MS = 86_400_000;
@@ -59,6 +63,7 @@ const LISTED_DENIALS = 20;
 export class UsageTracker {
   readonly #options: UsageOptions;
   readonly #startedAt: Timestamp;
+  readonly #setup: SetupPeriod;
   readonly #events = new RecentEvents();
   readonly #callers = new CallerTable();
   readonly #mounts = new Map<string, OutcomeCounts>();
@@ -74,6 +79,7 @@ export class UsageTracker {
   constructor(options: UsageOptions) {
     this.#options = options;
     this.#startedAt = options.clock.now();
+    this.#setup = new SetupPeriod(options.clock);
   }
 
   add(logged: AuditedRequest): void {
@@ -82,7 +88,8 @@ export class UsageTracker {
     // A time in the future would keep an alert firing, and push the present out of every window.
     const now = this.#options.clock.now();
     const request = logged.at > now ? { ...logged, at: now } : logged;
-    if (request.isAnonymous !== true) this.#addEvents(request);
+    const kind = request.isAnonymous === true ? undefined : this.#addEvents(request);
+    this.#setup.addRecord(request.at, kind === "audit-device" && request.operation !== "delete");
     if (outcome === "unanswered") return;
     const { at } = request;
     if (at < this.#since) this.#since = at;
@@ -106,6 +113,7 @@ export class UsageTracker {
     const failing = this.#options.settings?.()?.callerLabels === true ? top("failures") : [];
     return {
       events: this.#events.since(now - EVENTS_KEPT_MS),
+      alertsFrom: this.#setup.update(this.#options.loginCounts?.()),
       load: this.#serverLoad ?? measureLoad(this.#callers, this.#totals, { since: this.#since, now }),
       requests: new Map([...this.#mounts].map(([mount, counts]) => [mount, { ...counts }])),
       denials,
@@ -120,7 +128,10 @@ export class UsageTracker {
   async sync(records: Records): Promise<void> {
     const { cluster, clock } = this.#options;
     const key = `audit-events:${cluster}`;
-    const stored = parseRecord(Shared, await records.get(key));
+    const text = await records.get(key);
+    const stored = parseRecord(Shared, text);
+    const storedSetup = text === undefined ? undefined : (stored?.setup ?? LONG_AGO);
+    this.#setup.merge(storedSetup);
     const known = stored?.events ?? [];
     for (const event of known) this.#events.add(event);
     const now = clock.now();
@@ -130,9 +141,10 @@ export class UsageTracker {
       return;
     }
     const { events, load } = this.current();
-    const hasChanged = JSON.stringify(events) !== JSON.stringify(known);
+    const setup = this.#setup.merge();
+    const hasChanged = JSON.stringify([events, setup]) !== JSON.stringify([known, storedSetup]);
     if (hasChanged || (age >= TICK_MS && load.requests.length > 0))
-      await records.put(key, JSON.stringify({ events, load, at: now, ...REDACTION }));
+      await records.put(key, JSON.stringify({ events, load, at: now, setup, ...REDACTION }));
     if (cacheAge(this.#baselinesSyncedAt, now) >= WINDOW_MS) await this.#syncBaselines(records, now);
   }
 
@@ -144,7 +156,8 @@ export class UsageTracker {
     this.#baselinesSyncedAt = now;
   }
 
-  #addEvents(request: AuditedRequest): void {
+  /** Returns the kind of an administrative event. */
+  #addEvents(request: AuditedRequest): AuditEventKind | undefined {
     const settings = this.#options.settings?.();
     if (settings !== this.#settings) this.#sensitive = compilePaths(settings?.sensitivePaths ?? []);
     this.#settings = settings;
@@ -153,6 +166,7 @@ export class UsageTracker {
     if (request.isRoot) this.#events.add(toEvent("root-token", request));
     if (this.#sensitive?.test(request.namespace + (request.rawPath ?? request.path)) === true)
       this.#events.add(toEvent("sensitive-path", request));
+    return kind;
   }
 
   #addToCaller(caller: Caller, request: AuditedRequest): void {

@@ -39,11 +39,7 @@ export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags)
     ...(flags.out === "." ? [] : [`Go there: \`cd ${shellWord(flags.out)}\``]),
     `Have ${REVIEW_FILE} approved.`,
     `Run the script as Vault's administrator: \`sh ${SCRIPT_FILE}\``,
-    ...(additions === undefined
-      ? []
-      : [
-          `Follow ${ADDITIONS_FILE}, printed above.${plan.newAuditDevice === undefined ? "" : " Enabling the audit device raises a critical alert for 15 minutes, even if you start sealwatch afterwards."}`,
-        ]),
+    ...(additions === undefined ? [] : [`Follow ${ADDITIONS_FILE}, printed above.`]),
     ...(plan.slackChannel === undefined ? [] : [SLACK_STEP]),
     ...(plan.helm === undefined ? hostSteps(plan, flags) : helmSteps(plan)),
     "Give each person their own secrets/NAME.token, and no other file: whoever can read secrets/ can forge approvals.",
