@@ -8,7 +8,7 @@ import type { Config } from "../config/schema.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import { deliveryGrants } from "../lib/delivery-grants.ts";
-import { grantsFor, PERMISSIONS, type Grant } from "../lib/kubernetes-role.ts";
+import { grantsFor, ownObjectsOf, PERMISSIONS, type Grant } from "../lib/kubernetes-role.ts";
 import { withIncluded } from "../runbook/catalog/load.ts";
 
 type InUse = Pick<Settings, "runbooks" | "config">;
@@ -26,7 +26,9 @@ export function kubernetesGrants({ runbooks, config }: InUse, name: string): rea
     ...cronJobGrants(cluster),
     ...deliveryGrants(cluster.secretDelivery),
     ...scratchPodGrants(cluster),
-    ...(kubernetes === undefined ? [] : grantsFor(kubernetesNeedsFor(sources, kubernetes), kubernetes)),
+    ...(kubernetes === undefined
+      ? []
+      : grantsFor(kubernetesNeedsFor(sources, kubernetes), kubernetes, ownObjectsOf(kubernetes, cluster))),
   ]);
 }
 
@@ -41,7 +43,9 @@ function discoveryGrants({ discovery }: ClusterConfig, config: Config): readonly
 function podLogGrants(cluster: ClusterConfig, config: Config): readonly Grant[] {
   const { namespace } = podLogLocation(cluster, config) ?? {};
   if (namespace === undefined) return [];
-  return grantsFor([PERMISSIONS.getPod, PERMISSIONS.getLog], { namespace, statefulSet: "", selfHealing: [] });
+  // Discovery alone does not tell the names of the pods.
+  const own = cluster.kubernetes && ownObjectsOf(cluster.kubernetes, cluster);
+  return grantsFor([PERMISSIONS.getPod, PERMISSIONS.getLog], { namespace, statefulSet: "", selfHealing: [] }, own);
 }
 
 function placementGrants({ discovery, kubernetes }: ClusterConfig, { exporter }: Config): readonly Grant[] {
@@ -76,14 +80,22 @@ export function rolesOf(grants: readonly Grant[]): readonly object[] {
   }));
 }
 
+/** The objects of one resource share a rule if they have the same verbs. */
 function rulesOf(grants: readonly Grant[]): readonly object[] {
-  const rules = new Map<string, { readonly verbs: readonly string[] }>();
-  for (const { apiGroup, resource, name, verb } of grants) {
-    const on = { apiGroups: [apiGroup], resources: [resource], ...(name !== undefined && { resourceNames: [name] }) };
-    const key = JSON.stringify(on);
-    rules.set(key, { ...on, verbs: [...(rules.get(key)?.verbs ?? []), verb] });
-  }
-  return [...rules.values()];
+  const objects = [
+    ...Map.groupBy(grants, ({ apiGroup, resource, name }) => [apiGroup, resource, name].join(" ")).values(),
+  ].flatMap((alike) => alike.slice(0, 1).map((grant) => ({ ...grant, verbs: alike.map(({ verb }) => verb) })));
+  const groups = Map.groupBy(objects, ({ apiGroup, resource, name, verbs }) =>
+    [apiGroup, resource, name === undefined, verbs].join(" "),
+  );
+  return [...groups.values()].flatMap((alike) =>
+    alike.slice(0, 1).map(({ apiGroup, resource, name, verbs }) => ({
+      apiGroups: [apiGroup],
+      resources: [resource],
+      ...(name !== undefined && { resourceNames: alike.map((each) => each.name) }),
+      verbs,
+    })),
+  );
 }
 
 export function kubernetesRoles(settings: InUse): readonly object[] {

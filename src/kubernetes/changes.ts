@@ -39,7 +39,7 @@ function evict({ name, uid, resourceVersion }: Revision, namespace: string): Cha
     // Unlike `kubectl delete pod`, this respects the disruption budget, and spares a pod that has been replaced.
     command: () =>
       `echo ${shellWord(JSON.stringify({ ...body, deleteOptions: { preconditions: { uid } } }))} | kubectl create --raw ${shellWord(`/api/v1/namespaces/${namespace}/pods/${name}/eviction`)} -f -`,
-    grant: { ...PERMISSIONS.evictPod, namespace },
+    grant: { ...PERMISSIONS.evictPod, namespace, name },
     send: async (client, configuration) =>
       await new client.CoreV1Api(configuration).createNamespacedPodEviction({ name, namespace, body }),
   };
@@ -52,7 +52,7 @@ function deleteClaim({ name, uid, resourceVersion }: Revision, namespace: string
     // The uid spares the claim that replaces this one.
     command: () =>
       `echo ${shellWord(JSON.stringify({ preconditions: { uid } }))} | kubectl delete --raw ${shellWord(`/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`)} -f -`,
-    grant: { ...PERMISSIONS.deleteClaim, namespace },
+    grant: { ...PERMISSIONS.deleteClaim, namespace, name },
     send: async (client, configuration) =>
       await new client.CoreV1Api(configuration).deleteNamespacedPersistentVolumeClaim({ name, namespace, body }),
   };

@@ -108,7 +108,7 @@ function getLog(
 ): Request<Log> {
   return {
     task: `read the log of the pod ${name}`,
-    grant: { ...PERMISSIONS.getLog, namespace },
+    grant: { ...PERMISSIONS.getLog, namespace, name },
     send: async (client, configuration) => {
       // The client has no parameter for it.
       const since: (typeof configuration.middleware)[number] = {

@@ -4,6 +4,8 @@ export type KubernetesNeed =
   | (Permission & { readonly on: "namespace" })
   /** On the configured StatefulSet alone. */
   | (Permission & { readonly on: "stateful-set" })
+  /** On the pods of that StatefulSet, or on their data claims. */
+  | (Permission & { readonly on: "pods" | "data-claims" })
   /** On objects that belong to no namespace, so only a ClusterRole can grant it. */
   | (Permission & { readonly on: "cluster" })
   /** On each object under `selfHealing`, whose kind decides the resource. */
@@ -23,11 +25,11 @@ export const PERMISSIONS = {
   scale: { on: "stateful-set", verb: "patch", apiGroup: "apps", resource: "statefulsets/scale" },
   getPod: { on: "namespace", verb: "get", apiGroup: "", resource: "pods" },
   listPods: { on: "namespace", verb: "list", apiGroup: "", resource: "pods" },
-  getLog: { on: "namespace", verb: "get", apiGroup: "", resource: "pods/log" },
-  evictPod: { on: "namespace", verb: "create", apiGroup: "", resource: "pods/eviction" },
+  getLog: { on: "pods", verb: "get", apiGroup: "", resource: "pods/log" },
+  evictPod: { on: "pods", verb: "create", apiGroup: "", resource: "pods/eviction" },
   listEvents: { on: "namespace", verb: "list", apiGroup: "", resource: "events" },
   listClaims: { on: "namespace", verb: "list", apiGroup: "", resource: "persistentvolumeclaims" },
-  deleteClaim: { on: "namespace", verb: "delete", apiGroup: "", resource: "persistentvolumeclaims" },
+  deleteClaim: { on: "data-claims", verb: "delete", apiGroup: "", resource: "persistentvolumeclaims" },
   listBudgets: { on: "namespace", verb: "list", apiGroup: "policy", resource: "poddisruptionbudgets" },
   getHost: { on: "cluster", verb: "get", apiGroup: "", resource: "nodes" },
 } as const satisfies Record<string, KubernetesNeed>;
@@ -54,7 +56,37 @@ export type WorkloadLocation = {
   readonly selfHealing: readonly SelfHealer[];
 };
 
-export function grantsFor(needs: readonly KubernetesNeed[], location: WorkloadLocation): readonly Grant[] {
+/** The names of a StatefulSet's objects. */
+export type OwnObjects = Readonly<Partial<Record<"pods" | "data-claims", readonly string[]>>>;
+
+/** A Role cannot match names by a pattern, so it names the first ten pods. The StatefulSet may then grow. */
+const MIN_NAMED_PODS = 10;
+
+type StatefulSetConfig = {
+  readonly expectedNodes?: number | undefined;
+  readonly nodes: readonly { readonly name: string; readonly pod?: string | undefined }[];
+};
+
+/** The objects that the Role names. helm/sealwatch/templates/_grants.tpl finds the same ones. */
+export function ownObjectsOf(
+  { statefulSet, dataVolume }: { readonly statefulSet: string; readonly dataVolume: string },
+  { expectedNodes = 0, nodes }: StatefulSetConfig,
+): OwnObjects {
+  const pods = [
+    ...Array.from({ length: Math.max(MIN_NAMED_PODS, expectedNodes) }, (_, ordinal) => `${statefulSet}-${ordinal}`),
+    ...nodes.map(({ name, pod = name }) => pod).filter((pod) => pod.replace(/-\d+$/u, "") === statefulSet),
+  ];
+  // sealwatch recognises the template of Bank-Vaults without being told.
+  const templates = dataVolume === "data" ? [dataVolume, "vault-raft"] : [dataVolume];
+  return { pods, "data-claims": templates.flatMap((template) => pods.map((pod) => `${template}-${pod}`)) };
+}
+
+/** A need for objects that `own` does not name is granted on the whole namespace. */
+export function grantsFor(
+  needs: readonly KubernetesNeed[],
+  location: WorkloadLocation,
+  own: OwnObjects = {},
+): readonly Grant[] {
   return needs.flatMap((need): readonly Grant[] => {
     if (need.on === "self-healers")
       return location.selfHealing.map(({ kind, ...object }) => ({
@@ -64,9 +96,9 @@ export function grantsFor(needs: readonly KubernetesNeed[], location: WorkloadLo
       }));
     const { on, ...permission } = need;
     if (on === "cluster") return [permission];
-    return [
-      { ...permission, namespace: location.namespace, ...(on === "stateful-set" && { name: location.statefulSet }) },
-    ];
+    const grant = { ...permission, namespace: location.namespace };
+    const names = { ...own, "stateful-set": [location.statefulSet], namespace: undefined }[on];
+    return names?.map((name) => ({ ...grant, name })) ?? [grant];
   });
 }
 

@@ -61,6 +61,26 @@ the result equal to that of `sealwatch policy kubernetes`.
 {{- end -}}
 
 {{/*
+The names of a cluster's pods and data claims, as a JSON dict of the lists `pods` and `data-claims`. A Role cannot match
+names by a pattern, so it names the first ten pods.
+*/}}
+{{- define "sealwatch.ownObjects" -}}
+{{- $set := toString .kubernetes.statefulSet -}}
+{{- $pods := list -}}
+{{- range until (max 10 (default 0 .expectedNodes) | int) }}{{ $pods = append $pods (printf "%s-%d" $set .) }}{{ end -}}
+{{- range .nodes -}}
+  {{- $pod := default .name .pod | toString -}}
+  {{- if eq (regexReplaceAll "-[0-9]+$" $pod "") $set }}{{ $pods = append $pods $pod }}{{ end -}}
+{{- end -}}
+{{- $configured := default "data" .kubernetes.dataVolume | toString -}}
+{{- $claims := list -}}
+{{- range $template := eq $configured "data" | ternary (list "data" "vault-raft") (list $configured) -}}
+  {{- range $pods }}{{ $claims = append $claims (printf "%s-%s" $template .) }}{{ end -}}
+{{- end -}}
+{{- dict "pods" $pods "data-claims" $claims | toJson -}}
+{{- end -}}
+
+{{/*
 What the service account needs for `kubernetes`, pod logs, `secretDelivery` and `restoreDrill.pod` of all clusters: a JSON list of `verb`,
 `apiGroup`, `resource`, `namespace` (not for the whole cluster) and `name` (not for any object).
 */}}
@@ -70,6 +90,8 @@ What the service account needs for `kubernetes`, pod logs, `secretDelivery` and 
 {{- range .Values.config.clusters -}}
   {{- $place := default dict .kubernetes -}}
   {{- $needs := list -}}
+  {{- $own := dict -}}
+  {{- if $place }}{{ $own = include "sealwatch.ownObjects" . | fromJson }}{{ end -}}
   {{- if and $place (not $place.kubeconfigFile) -}}
     {{- range include "sealwatch.usedSteps" $ | fromJsonArray -}}
       {{- with get $facts.steps . -}}
@@ -79,8 +101,11 @@ What the service account needs for `kubernetes`, pod logs, `secretDelivery` and 
   {{- end -}}
   {{- $pods := $place | default (eq (toString (.discovery).type) "kubernetes" | ternary .discovery dict) -}}
   {{- if and $pods $pods.namespace (not $pods.kubeconfigFile) (ne (toString ($.Values.config.serverLogs).pods) "false") -}}
-    {{- range list "pods" "pods/log" -}}
-      {{- $grants = append $grants (dict "verb" "get" "apiGroup" "" "resource" . "namespace" $pods.namespace) -}}
+    {{- $get := dict "verb" "get" "apiGroup" "" "namespace" $pods.namespace -}}
+    {{- $grants = append $grants (merge (dict "resource" "pods") $get) -}}
+    {{- /* Discovery alone does not tell the names of the pods. */ -}}
+    {{- range default (list "") $own.pods -}}
+      {{- $grants = append $grants (merge (dict "resource" "pods/log" "name" .) $get) -}}
     {{- end -}}
   {{- end -}}
   {{- if and .secretDelivery (not .secretDelivery.kubeconfigFile) -}}
@@ -118,6 +143,10 @@ What the service account needs for `kubernetes`, pod logs, `secretDelivery` and 
       {{- end -}}
     {{- else if eq $need.on "stateful-set" -}}
       {{- $grants = append $grants (merge $grant (dict "namespace" $place.namespace "name" $place.statefulSet)) -}}
+    {{- else if hasKey $own $need.on -}}
+      {{- range get $own $need.on -}}
+        {{- $grants = append $grants (merge (dict "namespace" $place.namespace "name" .) $grant) -}}
+      {{- end -}}
     {{- else if eq $need.on "namespace" -}}
       {{- $grants = append $grants (set $grant "namespace" $place.namespace) -}}
     {{- else if include "sealwatch.isOn" $.Values.rbac.clusterRole -}}

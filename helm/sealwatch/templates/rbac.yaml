@@ -40,12 +40,12 @@ subjects:
   {{- include "sealwatch.role" (dict "root" $ "suffix" "backups" "namespace" $namespace "rules" (list $rule)) }}
 {{- end }}
 
-{{- /* One rule for each resource and name, in the order of their keys. */}}
+{{- /* The verbs of each resource and name, in the order of their keys. Names with the same verbs then share a rule. */}}
 {{- $byNamespace := dict }}
 {{- range include "sealwatch.grants" . | fromJsonArray }}
   {{- $namespace := default "" .namespace }}
   {{- $byKey := get $byNamespace $namespace | default dict }}
-  {{- $key := list .apiGroup .resource .name | join " " }}
+  {{- $key := list .apiGroup .resource (default "" .name) | join " " }}
   {{- $rule := get $byKey $key | default (dict "apiGroups" (list .apiGroup) "resources" (list .resource) "verbs" list) }}
   {{- with .name }}{{ $_ := set $rule "resourceNames" (list .) }}{{ end }}
   {{- $_ := set $byKey $key (set $rule "verbs" (append $rule.verbs .verb | uniq | sortAlpha)) }}
@@ -53,7 +53,17 @@ subjects:
 {{- end }}
 {{- range $namespace, $byKey := $byNamespace }}
   {{- $rules := list }}
-  {{- range $byKey }}{{ $rules = append $rules . }}{{ end }}
+  {{- $shared := dict }}
+  {{- range $byKey }}
+    {{- $key := list .apiGroups .resources .verbs (empty .resourceNames) | toJson }}
+    {{- if hasKey $shared $key }}
+      {{- $rule := get $shared $key }}
+      {{- $_ := set $rule "resourceNames" (concat $rule.resourceNames .resourceNames) }}
+    {{- else }}
+      {{- $_ := set $shared $key . }}
+      {{- $rules = append $rules . }}
+    {{- end }}
+  {{- end }}
   {{- include "sealwatch.role" (dict "root" $ "name" (include "sealwatch.qualifiedName" $) "namespace" $namespace "rules" $rules) }}
 {{- end }}
 

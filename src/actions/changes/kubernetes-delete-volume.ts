@@ -46,7 +46,7 @@ export const kubernetesDeleteVolume = defineAction({
       readActivePreconditions(context, async (active) =>
         raftFacts(context, await readRaftView(context, active), target),
       ),
-      readPermittedFact(context, PERMISSIONS.deleteClaim),
+      readPermittedFact(context, PERMISSIONS.deleteClaim, { "data-claims": [name] }),
     ]);
     return [claimFact(name, uid, claim), ...raft, permitted];
   },

@@ -78,7 +78,7 @@ async function readFacts(context: ActionContext, input: Input): Promise<readonly
   const [loss, budgets, permitted, version] = await Promise.all([
     readLossFacts(context, { ...target, isPodReady: pod.isReady, mayLead, mayBeUnsealed }),
     workload.budgets(pod.labels, context),
-    readPermittedFact(context, PERMISSIONS.evictPod),
+    readPermittedFact(context, PERMISSIONS.evictPod, { pods: [name] }),
     readVersionFacts(context, node, set),
   ]);
   const { allows, why } = evaluateEviction(pod, budgets);

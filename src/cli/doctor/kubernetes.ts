@@ -15,12 +15,13 @@ export async function checkKubernetes(
   if (workload === undefined) return [];
   const { settings } = workload;
   const options = { signal: new AbortController().signal };
-  const grants = grantsFor([...new Set(kubernetesNeedsFor(policySources(inUse), settings))], settings);
+  const needs = [...new Set(kubernetesNeedsFor(policySources(inUse), settings))];
   try {
-    const [set, permissions] = await Promise.all([
-      workload.statefulSet(options),
-      Promise.all(grants.map(async (grant) => await workload.may(grant, options))),
-    ]);
+    const set = await workload.statefulSet(options);
+    // A pod of another StatefulSet is reported by its name, and no Role should have it.
+    const pods = nodes.map((node) => settings.pods.get(node) ?? node).filter((pod) => isPodOf(pod, set));
+    const grants = grantsFor(needs, settings, { pods, "data-claims": pods.map((pod) => `${set.dataVolume}-${pod}`) });
+    const permissions = await Promise.all(grants.map(async (grant) => await workload.may(grant, options)));
     const missing = grants.filter((_, index) => permissions[index] !== true);
     const verdicts = [
       ...missing.map(evaluateMissingGrant),
@@ -37,13 +38,20 @@ export async function checkKubernetes(
 /** Without the ClusterRole, runbooks only say less. */
 function evaluateMissingGrant(grant: Grant): Verdict {
   const level = grant.namespace === undefined ? warning : problem;
-  return level(`sealwatch lacks ${describeGrant(grant)}`, "apply what `sealwatch policy kubernetes` prints");
+  const named = grant.verb === "delete" ? "name the claims' template in kubernetes.dataVolume, and " : "";
+  return level(`sealwatch lacks ${describeGrant(grant)}`, `${named}apply what \`sealwatch policy kubernetes\` prints`);
 }
 
-function evaluateNames({ settings }: Workload, { name }: StatefulSet, nodes: readonly string[]): readonly Verdict[] {
+function isPodOf(pod: string, { name }: StatefulSet): boolean {
+  return pod.replace(/-\d+$/u, "") === name;
+}
+
+function evaluateNames({ settings }: Workload, set: StatefulSet, nodes: readonly string[]): readonly Verdict[] {
   return nodes
-    .filter((node) => (settings.pods.get(node) ?? node).replace(/-\d+$/u, "") !== name)
-    .map((node) => problem(`its pod is none of the StatefulSet ${name}`, "name it in clusters[].nodes[].pod", node));
+    .filter((node) => !isPodOf(settings.pods.get(node) ?? node, set))
+    .map((node) =>
+      problem(`its pod is none of the StatefulSet ${set.name}`, "name it in clusters[].nodes[].pod", node),
+    );
 }
 
 function evaluateStatefulSet({ settings: { selfHealing, readOnly } }: Workload, set: StatefulSet): readonly Verdict[] {

@@ -220,6 +220,7 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "the char
     const noted = { annotations: { "sealwatch/stopped-from": "{}" } };
     let patch: (resource: string, body: object) => Promise<string>;
     let dispatcher: Agent;
+    let authorization: string;
 
     beforeAll(async () => {
       await helmWith({ ...EVERYTHING, persistence: { enabled: false } }, [
@@ -245,10 +246,8 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "the char
 
       const { users, clusters } = JSON.parse(await readFile(await api.kubeconfigOf("watch", "sealwatch"), "utf8"));
       dispatcher = new Agent({ connect: { ca: await readFile(clusters[0].cluster["certificate-authority"]) } });
-      const headers = {
-        authorization: `Bearer ${users[0].user.token}`,
-        "content-type": "application/merge-patch+json",
-      };
+      authorization = `Bearer ${users[0].user.token}`;
+      const headers = { authorization, "content-type": "application/merge-patch+json" };
       patch = async (resource, body) => {
         const options = { dispatcher, method: "PATCH", headers, body: JSON.stringify(body) };
         const response = await request(`${api.address}${resource}/vault?dryRun=All`, options);
@@ -297,6 +296,40 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "the char
       { field: "spec.path", at: KUSTOMIZATION, body: { spec: { suspend: true, path: "other" } } },
     ])("refuses sealwatch a change of $field, and names it", async ({ field, at, body }) => {
       expect(await patch(at, body)).toMatch(new RegExp(`^403 .* service account may not change ${field}$`, "u"));
+    });
+
+    it("is not needed to keep the Role to the pods and data claims of Vault's StatefulSet", async () => {
+      const send = async (method: string, path: string, body?: object) => {
+        const options = { dispatcher, method, headers: { authorization, "content-type": "application/json" } };
+        const url = `${api.address}/api/v1/namespaces/vault/${path}`;
+        const response = await request(url, { ...options, ...(body && { body: JSON.stringify(body) }) });
+        await response.body.dump();
+        return response.statusCode;
+      };
+      const tryOn = async (name: string) => {
+        const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+        for (const volume of ["data", "audit"])
+          await api.admin("POST", "/api/v1/namespaces/vault/persistentvolumeclaims", {
+            metadata: { name: `${volume}-${name}` },
+            spec,
+          });
+        return {
+          data: await send("DELETE", `persistentvolumeclaims/data-${name}`),
+          audit: await send("DELETE", `persistentvolumeclaims/audit-${name}`),
+          evict: await send("POST", `pods/${name}/eviction`, {
+            apiVersion: "policy/v1",
+            kind: "Eviction",
+            metadata: { name },
+          }),
+          log: await send("GET", `pods/${name}/log`),
+        };
+      };
+
+      // No pod exists, so a permitted request for one ends in 404.
+      expect(await tryOn("vault-4")).toEqual({ data: 200, audit: 403, evict: 404, log: 404 });
+      for (const other of ["postgres-0", "vault-staging-0", "vault-agent-injector-5d8f"])
+        expect(await tryOn(other)).toEqual({ data: 403, audit: 403, evict: 403, log: 403 });
+      expect(await send("DELETE", "persistentvolumeclaims")).toBe(403);
     });
 
     it("does not apply to anyone else", async () => {

@@ -226,6 +226,20 @@ describeWith(["helm"], "the chart's Roles", () => {
       name: "a drill that takes its image from the StatefulSet",
       values: values([cluster({ kubernetes, restoreDrill })], { builtin: false }),
     },
+    {
+      name: "a large StatefulSet with its own claim template and ordinals",
+      values: values([
+        cluster({
+          kubernetes: { ...kubernetes, dataVolume: "raft" },
+          expectedNodes: 12,
+          nodes: [
+            { name: "vault-40", address: "https://a.example" },
+            { name: "b", pod: "vault-41", address: "https://b.example" },
+            { name: "machine", address: "https://c.example" },
+          ],
+        }),
+      ]),
+    },
     { name: "secret delivery alone", values: values([cluster({ secretDelivery })], { builtin: false }) },
   ])("grant exactly what sealwatch needs for $name", async (row) => {
     const release = await render(row.values);
@@ -286,7 +300,7 @@ describeWith(["helm"], "the chart's Roles", () => {
       values([cluster({ kubernetes })], runbooks, { rbac: { extraSteps: ["kubernetes.logs"] } }),
     );
 
-    expect(granted(release)).toContain("get /pods/log vault/");
+    expect(granted(release)).toContain("get /pods/log vault/vault-0");
     expect(release.text).toMatch(/directories:\s+- \/etc\/sealwatch\/runbooks\s+directory: \/git\/runbooks/u);
   });
 

@@ -1,6 +1,6 @@
 import type { Claim, Pod, StatefulSet, Workload } from "../../../kubernetes/workload.ts";
 import { FailureError, toFailure } from "../../../lib/failure.ts";
-import { describeGrant, grantsFor, type KubernetesNeed } from "../../../lib/kubernetes-role.ts";
+import { describeGrant, grantsFor, type KubernetesNeed, type OwnObjects } from "../../../lib/kubernetes-role.ts";
 import type { ActionContext, Precondition } from "../../action.ts";
 import { requiredService } from "../../services.ts";
 import { refusedCall, unlessFailed } from "../calls.ts";
@@ -80,13 +80,17 @@ export function statefulSetText(context: ActionContext | undefined): string {
 const READ_ONLY = "kubernetes.readOnly is set, so sealwatch changes nothing in Kubernetes";
 
 /** Checks with the API server, so that approvers are not asked for something that it will refuse. */
-export async function readPermittedFact(context: ActionContext, call: KubernetesNeed): Promise<Precondition> {
+export async function readPermittedFact(
+  context: ActionContext,
+  call: KubernetesNeed,
+  on?: OwnObjects,
+): Promise<Precondition> {
   const workload = workloadOf(context);
   const name = "permitted";
   if (workload.settings.readOnly) return { name, ok: false, value: "read-only", text: READ_ONLY };
   const { doubt } = workload.settings;
   if (doubt !== undefined) return { name, ok: false, value: "foreign", text: doubt };
-  const grants = grantsFor([call], workload.settings);
+  const grants = grantsFor([call], workload.settings, on);
   const permissions = await Promise.all(grants.map(async (grant) => await workload.may(grant, context)));
   const missing = grants.filter((_, index) => permissions[index] !== true).map(describeGrant);
   if (missing.length === 0) return { name, ok: true, value: "permitted", text: "sealwatch's Role permits it" };
