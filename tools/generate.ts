@@ -16,7 +16,7 @@ import type { Problem } from "../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../src/exporter/registry.ts";
 import { builtinRunbooks, packageRoot } from "../src/lib/package/files.ts";
-import { mergePolicy, renderPolicy } from "../src/lib/vault-policy.ts";
+import { mergePolicy, renderPolicy, withinScope } from "../src/lib/vault-policy.ts";
 import { runbookTestJsonSchema } from "../src/runbook-test/test-file.ts";
 import { loadWithShipped } from "../src/app/load-settings.ts";
 import { SNAPSHOT_POLICY } from "../src/vault/endpoints/raft.ts";
@@ -78,9 +78,11 @@ export async function generatedFiles(problems: readonly Problem[] = PROBLEMS): P
     ["docs/config.schema.json", `${JSON.stringify(configJsonSchema(), undefined, 2)}\n`],
     [
       "docs/policies/exporter.hcl",
-      renderPolicy(mergePolicy([...byDefault.flatMap(({ policy }) => policy), ...policyOfClients({})])),
+      renderPolicy(
+        mergePolicy(withinScope([...byDefault.flatMap(({ policy }) => policy), ...policyOfClients({})], [])),
+      ),
     ],
-    ["docs/policies/runbooks.hcl", renderPolicy(policyFor(sources))],
+    ["docs/policies/runbooks.hcl", renderPolicy(policyFor({ ...sources, config: { clusters: [], calls: [] } }))],
     ["docs/policies/snapshots.hcl", renderPolicy(SNAPSHOT_POLICY)],
     ...mintingFiles(),
     ...manifestFiles(),
@@ -99,7 +101,7 @@ function mintingFiles(): readonly (readonly [string, string])[] {
   if (setup === undefined) return [];
   const policies = [...actions.values()]
     .filter(({ grants }) => grants.length > 0)
-    .map(({ name, grants }) => ({ action: name, rules: mergePolicy(grants) }));
+    .map(({ name, grants }) => ({ action: name, rules: mergePolicy(withinScope(grants, [])) }));
   return [
     ["docs/policies/operator.hcl", renderPolicy(operatorPolicy([setup]))],
     ["docs/policies/actions.sh", mintingCommands(mintingFor(setup, policies), setup.program)],

@@ -38,10 +38,6 @@ EOF
 
 bao policy write sealwatch-vault-revoke-prefix - <<'EOF'
 path "sys/leases/revoke-prefix/*" { capabilities = ["update", "sudo"] }
-# Three levels of namespaces. Leave these out if you have none: + also matches a mount, so they cover a secret at such a path
-path "+/+/+/sys/leases/revoke-prefix/*" { capabilities = ["update", "sudo"] }
-path "+/+/sys/leases/revoke-prefix/*" { capabilities = ["update", "sudo"] }
-path "+/sys/leases/revoke-prefix/*" { capabilities = ["update", "sudo"] }
 EOF
 
 bao policy write sealwatch-vault-rotate-keyring - <<'EOF'

@@ -32,7 +32,3 @@ path "sys/rotate/recovery/init" { capabilities = ["read"] }
 path "sys/rotate/root/init" { capabilities = ["read"] }
 path "sys/storage/raft/autopilot/state" { capabilities = ["read"] }
 path "sys/storage/raft/configuration" { capabilities = ["read"] }
-# Three levels of namespaces. Leave these out if you have none: + also matches a mount, so they cover a secret at such a path
-path "+/+/+/sys/namespaces/" { capabilities = ["list"] }
-path "+/+/sys/namespaces/" { capabilities = ["list"] }
-path "+/sys/namespaces/" { capabilities = ["list"] }

@@ -2,7 +2,7 @@ import { FailureError } from "../lib/failure.ts";
 import type { KubernetesNeed } from "../lib/kubernetes-role.ts";
 import { REMEDY_CHECK } from "../lib/manual-remedy.ts";
 import { suggestion } from "../lib/nearest.ts";
-import { mergePolicy, type PolicyRule } from "../lib/vault-policy.ts";
+import { mergePolicy, withinScope, type PolicyRule, type PolicyScope } from "../lib/vault-policy.ts";
 import { goalSteps } from "../runbook/goal.ts";
 import type { Runbook } from "../runbook/schema.ts";
 import { calledBy } from "../runbook/scope.ts";
@@ -14,6 +14,8 @@ export type PolicySources = {
   readonly runbooks: Iterable<Runbook>;
   readonly checks: ReadonlyMap<string, Check>;
   readonly actions: ReadonlyMap<string, Action>;
+  /** Without a configuration, the policy has every rule that any cluster may need. */
+  readonly config?: { readonly clusters: readonly PolicyScope[]; readonly calls: readonly { readonly name: string }[] };
 };
 
 export type ActionPolicy = { readonly action: string; readonly rules: readonly PolicyRule[] };
@@ -30,14 +32,19 @@ export function policyFor(sources: PolicySources): PolicyRule[] {
 
 /** The policy for checks, preconditions and probes. It allows no change. */
 export function readingPolicyFor(sources: PolicySources): PolicyRule[] {
-  return mergePolicy(usedBy(sources).flatMap(({ policy }) => policy));
+  return mergePolicy(usedBy(sources).flatMap(({ name, policy }) => inScope(sources, name, policy)));
 }
 
 /** One policy for each action that these runbooks use, sorted by name. Actions that do not call Vault are left out. */
 export function actionPolicies(sources: PolicySources): readonly ActionPolicy[] {
   return usedBy(sources)
-    .flatMap((used) => (used.kind === "action" ? (used.minting?.policies ?? [{ ...used, rules: used.grants }]) : []))
-    .map(({ name, rules }) => ({ action: name, rules: mergePolicy(rules) }))
+    .filter((used) => used.kind === "action")
+    .flatMap((used) =>
+      (used.minting?.policies ?? [{ name: used.name, rules: used.grants }]).map(({ name, rules }) => ({
+        action: name,
+        rules: mergePolicy(inScope(sources, used.name, rules)),
+      })),
+    )
     .filter(({ rules }) => rules.length > 0)
     .sort((left, right) => (left.action < right.action ? -1 : 1));
 }
@@ -48,6 +55,12 @@ export function kubernetesNeedsFor(
   { readOnly }: { readonly readOnly: boolean },
 ): readonly KubernetesNeed[] {
   return usedBy(sources).flatMap(({ kind, kubernetes = [] }) => (readOnly && kind === "action" ? [] : kubernetes));
+}
+
+/** A call of the configuration keeps its rules, because its author has asked for exactly that path. */
+function inScope({ config }: PolicySources, name: string, rules: readonly PolicyRule[]): readonly PolicyRule[] {
+  if (config === undefined || config.calls.some((call) => call.name === name)) return rules;
+  return withinScope(rules, config.clusters);
 }
 
 function usedBy({ runbooks, checks, actions }: PolicySources): readonly (Check | Action)[] {

@@ -10,6 +10,7 @@ import {
   mergePolicy,
   USUAL_PKI_MOUNTS,
   withChildNamespaces,
+  withinScope,
   type PolicyRule,
 } from "../lib/vault-policy.ts";
 import { secretMetadataPolicy } from "../vault/endpoints/kv.ts";
@@ -32,7 +33,7 @@ export function createReadAccess(current: () => PolicyConfig, environment: Secre
 
 /** The policy that `sealwatch policy exporter` prints. */
 export function exporterPolicy(config: PolicyConfig): readonly PolicyRule[] {
-  return mergePolicy(exporterRules(config));
+  return mergePolicy(withinScope(exporterRules(config), config.clusters));
 }
 
 function exporterRules(config: PolicyConfig): readonly PolicyRule[] {

@@ -15,7 +15,8 @@ const MAX_SHAPES = 64;
 export function createServerTextFilter(): (text: string, file: string) => boolean {
   const prefixes = new Set<string>();
   const followsPrefix = (before: string, file: string): boolean =>
-    prefixes.size > 0 && before.matchAll(/\|/gu).some(({ index }) => prefixes.has(shapeOf(before.slice(0, index), file)));
+    prefixes.size > 0 &&
+    before.matchAll(/\|/gu).some(({ index }) => prefixes.has(shapeOf(before.slice(0, index), file)));
   return (text, file) => {
     if (text.startsWith('{"')) return false;
     const line = visibleText(text.slice(0, MAX_PREFIX)).trimEnd();

@@ -5,6 +5,13 @@ import { collect, type Cli } from "./options.ts";
 
 const SHIPPERS: readonly ShipperName[] = ["opentelemetry", "fluent-bit", "vector", "syslog-ng"];
 
+function shipperOption(): Option {
+  return new Option(
+    "--log-shipper <name>",
+    "Also write the configuration with which this log shipper sends each node's logs to sealwatch",
+  ).choices(SHIPPERS);
+}
+
 export function addInitCommand(program: Command, cli: Cli): void {
   program
     .command("init")
@@ -13,10 +20,7 @@ export function addInitCommand(program: Command, cli: Cli): void {
       "Let this person approve changes. With Slack, write NAME=MEMBER_ID. Repeat this option for each person. The first person becomes the admin",
       collect,
     )
-    .option(
-      "--break-glass",
-      "Let the admin pass any gate alone, with a recorded reason. A team of one needs this for a step-down or a seal",
-    )
+    .option("--break-glass", "Let the admin pass any gate alone, with a recorded reason. Default: off")
     .option("--watch-only", "Give sealwatch read access only. Runbooks then show each command for a person to run")
     .option("--name <name>", "Use this name for the cluster in alerts and approvals. Default: Vault's cluster_name")
     .option(
@@ -46,12 +50,7 @@ export function addInitCommand(program: Command, cli: Cli): void {
       "--no-direct-messages",
       "Send no direct messages in Slack. sealwatch then only mentions people in the channel",
     )
-    .addOption(
-      new Option(
-        "--log-shipper <name>",
-        "Also write the configuration with which this log shipper sends each node's logs to sealwatch",
-      ).choices(SHIPPERS),
-    )
+    .addOption(shipperOption())
     .option(
       "--listen <host:port>",
       "Let sealwatch listen on this address. Default: 127.0.0.1:9410, or 0.0.0.0:9410 if Prometheus or Alertmanager is on another host",

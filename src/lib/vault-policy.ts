@@ -11,6 +11,8 @@ export type PolicyRule = {
    * The rule is printed in the policy. A token without it only sees less, and is not reported as lacking permissions.
    */
   readonly isOptional?: true;
+  /** The response may hold a password, so the rule is printed only with `clusters[].readDatabaseConnections`. */
+  readonly readsConnections?: true;
 };
 
 /** A policy has no wildcard for any number of segments, so each level of namespaces takes a rule of its own. */
@@ -25,6 +27,20 @@ export function withChildNamespaces(rules: readonly PolicyRule[]): readonly Poli
 
 export function isForChildNamespaces({ path }: PolicyRule): boolean {
   return /^(?:\+\/)+sys\//u.test(path);
+}
+
+/** The settings of a cluster that add rules with which a token could read a secret. */
+export type PolicyScope = {
+  readonly childNamespaces?: boolean | undefined;
+  readonly readDatabaseConnections?: boolean | undefined;
+};
+
+/** Leaves out the rules that none of these clusters has asked for. */
+export function withinScope(rules: readonly PolicyRule[], clusters: readonly PolicyScope[]): readonly PolicyRule[] {
+  const has = (key: keyof PolicyScope): boolean => clusters.some((cluster) => cluster[key] === true);
+  return rules
+    .filter((rule) => !isForChildNamespaces(rule) || has("childNamespaces"))
+    .filter((rule) => rule.readsConnections !== true || has("readDatabaseConnections"));
 }
 
 export function isRequired({ isOptional }: PolicyRule): boolean {
@@ -56,7 +72,7 @@ export function renderPolicy(rules: readonly PolicyRule[]): string {
 }
 
 const NAMESPACES_NOTE =
-  "# Three levels of namespaces. Leave these out if you have none: + also matches a mount, so they cover a secret at such a path";
+  "# Three levels of namespaces (clusters[].childNamespaces): + also matches a mount, so they cover a secret at such a path";
 
 /** One stanza. Errors quote it when a token lacks it. */
 export function renderPolicyRule(rule: { readonly path: string; readonly capabilities: readonly string[] }): string {

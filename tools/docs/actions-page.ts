@@ -89,7 +89,12 @@ function roleText({ kubernetes }: Check | Action): string {
 function policyText(policy: readonly PolicyRule[]): string {
   if (policy.length === 0) return "needs no token: works while everything is sealed";
   const own = policy.filter((rule) => !isForChildNamespaces(rule));
-  const more = own.length < policy.length ? ", and [more for namespaces](clusters.md#namespaces)" : "";
+  const more = [
+    ...(own.some(({ readsConnections }) => readsConnections)
+      ? [" (its database reads need [`readDatabaseConnections`](../connect-vault.md#the-read-token))"]
+      : []),
+    ...(own.length < policy.length ? [", and [more for namespaces](clusters.md#namespaces)"] : []),
+  ].join("");
   return `policy${more}\n\n  \`\`\`hcl\n${own.map((rule) => `  ${renderPolicyRule(rule)}`).join("\n")}\n  \`\`\``;
 }
 

@@ -48,7 +48,8 @@ export const mountStatus = defineCheck({
     ...ALL_MOUNTS_POLICY,
     ...USUAL_PKI_MOUNTS.flatMap((mount) => pkiPolicy(`${mount}/`)),
     { path: "auth/+/config", capabilities: ["read"], isOptional: true },
-    { path: "database/config/*", capabilities: ["read", "list"], isOptional: true },
+    { path: "database/config/*", capabilities: ["list"], isOptional: true },
+    { path: "database/config/*", capabilities: ["read"], isOptional: true, readsConnections: true },
     { path: sysLockedUsers.path, capabilities: ["read"], isOptional: true },
   ],
   readWithinMs: ALL_MOUNTS_WITHIN_MS,
@@ -104,7 +105,9 @@ async function databaseStatus({ context, active, mount: { path } }: MountQuery):
     const names = await active.read(databaseNames(mount, "config"), nodeRead(context));
     const servers = await Promise.all(
       names.slice(0, MAX_CONNECTIONS).map(async (connection) => {
-        const { server } = await active.read(databaseConnection({ mount, connection }), nodeRead(context));
+        const read = async () => await active.read(databaseConnection({ mount, connection }), nodeRead(context));
+        // The default policy may only list the connections.
+        const { server = "" } = (await unlessFailed(context, read, ["denied"])) ?? {};
         // Anything but a host and a port may be a part of a password.
         return /^[a-z\d.-]+:\d+$/u.test(server) ? `${connection} (${server})` : connection;
       }),

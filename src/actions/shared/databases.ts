@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FailureError } from "../../lib/failure.ts";
+import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import {
   databaseConnection,
@@ -25,12 +25,17 @@ export const CONNECTION_INPUT = {
 };
 
 /** Names the usual mount only: `+/config/*` would also open the secrets of any KV engine below `config/`. */
-export const CONNECTION_POLICY: readonly PolicyRule[] = [{ path: "database/config/*", capabilities: ["read"] }];
+export const CONNECTION_POLICY: readonly PolicyRule[] = [
+  { path: "database/config/*", capabilities: ["read"], readsConnections: true },
+];
 
 export const SHARING_POLICY: readonly PolicyRule[] = [
-  { path: "database/config/*", capabilities: ["read", "list"] },
-  { path: "database/static-roles/*", capabilities: ["read", "list"] },
+  { path: "database/config/*", capabilities: ["read", "list"], readsConnections: true },
+  { path: "database/static-roles/*", capabilities: ["read", "list"], readsConnections: true },
 ];
+
+const NOT_BY_DEFAULT =
+  "`sealwatch policy` prints that rule only with `clusters[].readDatabaseConnections: true`, because a connection's URL may hold a password";
 
 /** Undefined if there is no such mount or connection. */
 export async function readConnection(
@@ -38,7 +43,12 @@ export async function readConnection(
   active: VaultNode,
   name: ConnectionName,
 ): Promise<DatabaseConnection | undefined> {
-  return await ifFound(active.read(databaseConnection(name), nodeRead(context)));
+  try {
+    return await ifFound(active.read(databaseConnection(name), nodeRead(context)));
+  } catch (error) {
+    if (!(error instanceof FailureError) || error.reason !== "denied") throw error;
+    throw new FailureError({ ...toFailure(error), message: `${error.message}; ${NOT_BY_DEFAULT}` }, { cause: error });
+  }
 }
 
 /**

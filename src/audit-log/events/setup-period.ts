@@ -33,9 +33,12 @@ export class SetupPeriod {
     this.#state = { startedAt: clock.now(), extendedTo: 0, isOver: false };
   }
 
-  addRecord(at: Timestamp, enablesDevice: boolean): void {
+  addRecord(at: Timestamp): void {
     if (at < this.#logStartsAt) this.#logStartsAt = at;
-    if (enablesDevice && at < this.#deviceEnabledAt) this.#deviceEnabledAt = at;
+  }
+
+  addNewDevice(at: Timestamp): void {
+    if (at < this.#deviceEnabledAt) this.#deviceEnabledAt = at;
   }
 
   /** Returns the time from which events raise alerts. `counts` is undefined if sealwatch does not log in. */
@@ -61,7 +64,11 @@ export class SetupPeriod {
     const { startedAt, extendedTo, isOver } = this.#state;
     this.#state = stored.isOver
       ? stored
-      : { startedAt: Math.min(startedAt, stored.startedAt), extendedTo: Math.max(extendedTo, stored.extendedTo), isOver };
+      : {
+          startedAt: Math.min(startedAt, stored.startedAt),
+          extendedTo: Math.max(extendedTo, stored.extendedTo),
+          isOver,
+        };
     return this.#state;
   }
 }

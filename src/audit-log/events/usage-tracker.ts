@@ -49,7 +49,13 @@ type Records = {
   readonly put?: (key: string, text: string) => Promise<unknown>;
 };
 
-const Shared = z.object({ events: z.array(AuditEvent), load: Load, at: z.number(), setup: StoredSetup.optional() });
+const Shared = z.object({
+  events: z.array(AuditEvent),
+  load: Load,
+  at: z.number(),
+  setup: StoredSetup.default(LONG_AGO),
+});
+type Shared = z.infer<typeof Shared>;
 
 const MAX_MOUNTS = 300;
 const EVENTS_KEPT_MS = 86_400_000;
@@ -88,8 +94,8 @@ export class UsageTracker {
     // A time in the future would keep an alert firing, and push the present out of every window.
     const now = this.#options.clock.now();
     const request = logged.at > now ? { ...logged, at: now } : logged;
-    const kind = request.isAnonymous === true ? undefined : this.#addEvents(request);
-    this.#setup.addRecord(request.at, kind === "audit-device" && request.operation !== "delete");
+    this.#setup.addRecord(request.at);
+    if (request.isAnonymous !== true) this.#addEvents(request);
     if (outcome === "unanswered") return;
     const { at } = request;
     if (at < this.#since) this.#since = at;
@@ -128,21 +134,18 @@ export class UsageTracker {
   async sync(records: Records): Promise<void> {
     const { cluster, clock } = this.#options;
     const key = `audit-events:${cluster}`;
-    const text = await records.get(key);
-    const stored = parseRecord(Shared, text);
-    const storedSetup = text === undefined ? undefined : (stored?.setup ?? LONG_AGO);
-    this.#setup.merge(storedSetup);
-    const known = stored?.events ?? [];
-    for (const event of known) this.#events.add(event);
+    const stored = parseShared(await records.get(key));
+    this.#setup.merge(stored.setup);
+    for (const event of stored.events) this.#events.add(event);
     const now = clock.now();
-    const age = cacheAge(stored?.at ?? -Infinity, now);
+    const age = cacheAge(stored.at, now);
     if (records.put === undefined) {
-      this.#serverLoad = age < 3 * TICK_MS ? stored?.load : undefined;
+      this.#serverLoad = age < 3 * TICK_MS ? stored.load : undefined;
       return;
     }
     const { events, load } = this.current();
     const setup = this.#setup.merge();
-    const hasChanged = JSON.stringify([events, setup]) !== JSON.stringify([known, storedSetup]);
+    const hasChanged = JSON.stringify([events, setup]) !== JSON.stringify([stored.events, stored.setup]);
     if (hasChanged || (age >= TICK_MS && load.requests.length > 0))
       await records.put(key, JSON.stringify({ events, load, at: now, setup, ...REDACTION }));
     if (cacheAge(this.#baselinesSyncedAt, now) >= WINDOW_MS) await this.#syncBaselines(records, now);
@@ -156,17 +159,16 @@ export class UsageTracker {
     this.#baselinesSyncedAt = now;
   }
 
-  /** Returns the kind of an administrative event. */
-  #addEvents(request: AuditedRequest): AuditEventKind | undefined {
+  #addEvents(request: AuditedRequest): void {
     const settings = this.#options.settings?.();
     if (settings !== this.#settings) this.#sensitive = compilePaths(settings?.sensitivePaths ?? []);
     this.#settings = settings;
     const kind = administrativeEvent(request);
     if (kind !== undefined) this.#events.add(toEvent(kind, request));
+    if (kind === "audit-device" && request.operation !== "delete") this.#setup.addNewDevice(request.at);
     if (request.isRoot) this.#events.add(toEvent("root-token", request));
     if (this.#sensitive?.test(request.namespace + (request.rawPath ?? request.path)) === true)
       this.#events.add(toEvent("sensitive-path", request));
-    return kind;
   }
 
   #addToCaller(caller: Caller, request: AuditedRequest): void {
@@ -208,6 +210,11 @@ function toEvent(kind: AuditEventKind, request: AuditedRequest): AuditEvent {
 
 function toCountedEvent(kind: AuditEventKind, { tally, count }: RankedCaller): AuditEvent {
   return { ...toEvent(kind, tally.latest), path: tally.mainPath(), count };
+}
+
+/** Only a store without the record is new. A record that cannot be read must not open the setup again. */
+function parseShared(text: string | undefined): Partial<Shared> & Pick<Shared, "events" | "at"> {
+  return parseRecord(Shared, text) ?? { events: [], at: -Infinity, ...(text !== undefined && { setup: LONG_AGO }) };
 }
 
 /** A record that cannot be read is replaced. */

@@ -23,10 +23,11 @@ import { timeoutSignal } from "../../lib/running-time.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { OperatorEnd, Product, VaultCluster } from "../../vault/cluster.ts";
 import { isDrSecondary } from "../../vault/endpoints/health.ts";
+import { LIST_NAMESPACES, listNamespaces, supportsNamespaces } from "../../vault/endpoints/namespaces.ts";
 import type { RaftConfiguration } from "../../vault/endpoints/raft.ts";
 import { sysConfigState, type ServerSettings } from "../../vault/endpoints/server.ts";
 import { ownCapabilities, tokenLookupSelf, type OwnToken } from "../../vault/endpoints/tokens.ts";
-import { readHeldCapabilities, type HeldCapabilities } from "../../vault/held-capabilities.ts";
+import { missingCapabilities, readHeldCapabilities, type HeldCapabilities } from "../../vault/held-capabilities.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { Env } from "../settings.ts";
 
@@ -46,6 +47,8 @@ export type TokenExam = {
   readonly raft: Outcome<RaftConfiguration>;
   /** The value is undefined if the token may not read the server's settings. No collector needs them. */
   readonly settings: Outcome<ServerSettings | undefined>;
+  /** The namespaces directly below the cluster's, if the token may list them. */
+  readonly namespaces?: readonly string[] | undefined;
 };
 
 /** The result of minting a token for an action and revoking it unused. */
@@ -168,9 +171,7 @@ export async function examineCluster(options: ExaminationOptions): Promise<Omit<
   // because a standby learns of a new token a moment later.
   const known = hasToken(config) && !isSecondary;
   const token = known ? await examineToken(leader, options, limits) : undefined;
-  const nodes = await Promise.all(
-    probes.map(async (probe) => await examineMetrics(probe, known, limits)),
-  );
+  const nodes = await Promise.all(probes.map(async (probe) => await examineMetrics(probe, known, limits)));
   const operator = leader === undefined ? undefined : await tryOperator(options, limits);
   const operatorToken = await tryOperatorToken(leader, options, limits);
   const found = { product, evaluation, nodes, active, isDrSecondary: isSecondary, token, operator, operatorToken };
@@ -277,7 +278,17 @@ async function examineToken(
     outcome(node.raftConfiguration(limits)),
     outcome(readSettings(node, limits)),
   ]);
-  return { token, capabilities, raft, settings };
+  const namespaces = valueOf(await outcome(readNamespaces(node, valueOf(capabilities), limits)));
+  return { token, capabilities, raft, settings, namespaces };
+}
+
+async function readNamespaces(
+  node: VaultNode,
+  held: HeldCapabilities | undefined,
+  limits: Limits,
+): Promise<readonly string[]> {
+  const mayList = held !== undefined && missingCapabilities(held, LIST_NAMESPACES).length === 0;
+  return mayList && (await supportsNamespaces(node, limits)) ? await listNamespaces(node, "", limits) : [];
 }
 
 /** Most tokens may not read the server's settings. Checking first keeps a denied request out of the audit log. */

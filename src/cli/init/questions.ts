@@ -169,7 +169,9 @@ export function findEmptyFlags(flags: InitFlags): readonly string[] {
     const texts = [given].flat().filter((each) => typeof each === "string");
     const values = isRepeated(key) ? texts.flatMap((text) => text.split(",")) : texts;
     return values.some((value) => /^\s*(?:$|--)/u.test(value))
-      ? [`cannot use ${flagOf(key)}: a value is empty; if it comes from a shell variable, check that the variable is set`]
+      ? [
+          `cannot use ${flagOf(key)}: a value is empty; if it comes from a shell variable, check that the variable is set`,
+        ]
       : [];
   });
 }

@@ -3,6 +3,7 @@ import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { refusal, toFailure } from "../../lib/failure.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
+import { listNamespaces, supportsNamespaces } from "../../vault/endpoints/namespaces.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { listPeers, type ListedPeer } from "../../vault/one-address/peers.ts";
 import type { Env } from "../settings.ts";
@@ -42,6 +43,8 @@ export type DiscoveredCluster = Pick<ClusterConfig, "tls" | "namespace"> & {
   readonly localServers?: ReadonlyMap<string, LocalServer>;
   /** Undefined if the token may not list the audit devices. */
   readonly audit?: AuditDevices | undefined;
+  /** Also false if the token may not list the namespaces. */
+  readonly hasNamespaces?: boolean;
 };
 
 type Pods = { readonly statefulSet: string; readonly namespace: string | undefined; readonly isPlainHttp: boolean };
@@ -86,8 +89,13 @@ async function read(cluster: VaultCluster, entry: VaultNode): Promise<Omit<Disco
     raft,
     localServers,
     audit,
+    hasNamespaces: await hasNamespaces(entry).catch(() => false),
     telemetry: await readTelemetry(entry, clusterName, [...localServers.values()][0]),
   };
+}
+
+async function hasNamespaces(entry: VaultNode): Promise<boolean> {
+  return (await supportsNamespaces(entry, CALL)) && (await listNamespaces(entry, "", CALL)).length > 0;
 }
 
 async function readMembers(

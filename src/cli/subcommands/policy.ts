@@ -215,6 +215,7 @@ export function policySources({ runbooks, config }: Pick<Settings, "runbooks" | 
     // What this check reads from Vault depends on the backup destinations that are configured.
     checks: new Map(checks).set(backupAge.name, { ...backupAge, policy: policyOfDestinations(config.clusters) }),
     actions,
+    config,
   };
 }
 

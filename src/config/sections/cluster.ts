@@ -136,6 +136,18 @@ export const Cluster = z.strictObject({
     .min(1)
     .optional()
     .describe("Namespace of the token; not sent with requests to paths of the root namespace."),
+  childNamespaces: z
+    .boolean()
+    .optional()
+    .describe(
+      "The printed policies also cover three levels of namespaces below the cluster's. `init` sets this if it finds a namespace. Default: no.",
+    ),
+  readDatabaseConnections: z
+    .boolean()
+    .optional()
+    .describe(
+      "The printed policies may read `database/config/*`, which `rotate-database-root` needs. That shows any password in a connection's URL. Default: no.",
+    ),
   nodes: z.array(Node).default([]).describe("The cluster's nodes; at least one, unless `discovery` finds them."),
   discovery: Discovery.optional().describe("Finds nodes in addition to the listed ones."),
   metricsPort: z

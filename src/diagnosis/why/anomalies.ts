@@ -183,5 +183,7 @@ function ofHandshakes(context: WhyContext): readonly Anomaly[] {
  */
 export function findMonitors(flows: readonly Flow[]): ReadonlySet<string> {
   const isAllowed = ({ series, latest }: Flow): boolean => lastOf(series, "ok") > 0 || latest?.sample.stage === "mount";
-  return new Set(flows.filter((flow) => isMonitoring(flow) && flow.caller !== "" && isAllowed(flow)).map(({ caller }) => caller));
+  return new Set(
+    flows.filter((flow) => isMonitoring(flow) && flow.caller !== "" && isAllowed(flow)).map(({ caller }) => caller),
+  );
 }

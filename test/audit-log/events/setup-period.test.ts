@@ -75,14 +75,17 @@ describe("the events of the setup", () => {
     expect(alerting()).toEqual(["root-token", "audit-device"]);
   });
 
-  it.each([BY_ROOT, { ...ENABLING, operation: "delete" }])("do not include a log that begins with %j", async (first) => {
-    const { send, start, alerting } = createInstallation();
-    await start();
+  it.each([BY_ROOT, { ...ENABLING, operation: "delete" }])(
+    "do not include a log that begins with %j",
+    async (first) => {
+      const { send, start, alerting } = createInstallation();
+      await start();
 
-    send(first);
+      send(first);
 
-    expect(alerting()).toContain("root-token");
-  });
+      expect(alerting()).toContain("root-token");
+    },
+  );
 
   it("include the script that runs after the start, but a login that fails later hides nothing", async () => {
     const { state, send, start, stop, alerting } = createInstallation();

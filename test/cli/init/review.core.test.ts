@@ -53,7 +53,8 @@ describe("the review page", () => {
 
   it("accounts for every rule of every policy in the script", async () => {
     const { files, page } = await written(TWO);
-    const [read, operator, ...minted] = policiesOf(files["vault-setup.sh"]);
+    const [operator, ...minted] = policiesOf(files["vault-setup.sh"]);
+    const read = minted.pop();
     const [reading, changing] = ["read", "change"].map((verb) => sectionOf(page, `What sealwatch can ${verb}`));
 
     const starts = codeIn((reading.match(/^\|.*/gmu) ?? []).join("\n"));

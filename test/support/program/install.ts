@@ -140,6 +140,8 @@ async function buildConfig<C extends Cluster>(resources: Resources<C>, options: 
         ...((cluster.caFile ?? "") !== "" && { tls: { caFile: cluster.caFile } }),
         token: { env: "VAULT" },
         backups: [{ name: "local", directory: join(directory, "backups") }],
+        // Tests create their namespaces after the policy is written.
+        childNamespaces: true,
         ...options.entry?.(resources),
       },
     ],

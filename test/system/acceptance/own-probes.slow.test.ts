@@ -18,7 +18,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "the requests that doctor has re
     const cluster = stack.use(await openBaoForTest({ nodes: 1, product }));
     const you = await openShell(stack, cluster);
     const own = `127.0.0.1:${(await findFreePorts(1, portsOfWorker()))[0]}`;
-    await runLine(`sealwatch init --name prod --approver ${terminalUser()},bob --listen ${own} && sh vault-setup.sh`, you);
+    await runLine(
+      `sealwatch init --name prod --approver ${terminalUser()},bob --listen ${own} && sh vault-setup.sh`,
+      you,
+    );
     stack.use(startLine("sealwatch serve", you));
     const why = async (flags = "") => await runLine(`sealwatch why ${flags} || true`, you);
     const deniedAt = async (mount: string): Promise<number> =>
@@ -31,7 +34,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "the requests that doctor has re
         },
         SLOWLY,
       );
-    await waitFor("the log", async () => (await (await fetch(`http://${own}/metrics`)).text()).match(/^sealwatch_audit_log_readable/mu) ?? undefined, SLOWLY);
+    await waitFor(
+      "the log",
+      async () =>
+        (await (await fetch(`http://${own}/metrics`)).text()).match(/^sealwatch_audit_log_readable/mu) ?? undefined,
+      SLOWLY,
+    );
 
     expect(await runLine("sealwatch doctor || true", you)).toContain("a token was minted and revoked");
     expect(await why()).toContain("shows no client that fails now");

@@ -45,7 +45,6 @@ const ELSEWHERE = [
   "database/config/*",
   "database/reset/*",
   "database/rotate-root/*",
-  "database/static-roles/*",
   "sys/config/state/sanitized",
   // Only the diagnosis reads this path, and it works without it.
   "sys/ha-status",

@@ -88,7 +88,7 @@ export const permissions: Rule = {
     const lines = mergePolicy(collectors.flatMap(({ policy }) => policy.filter(isRequired))).filter(
       (rule) => !allows(held, rule),
     );
-    if (lines.length === 0) return [evaluateSufficientPolicy(exam, held)];
+    if (lines.length === 0) return [evaluateChildNamespaces(exam) ?? evaluateSufficientPolicy(exam, held)];
     return lines.map((rule) => {
       const users = collectors.filter(({ policy }) => policy.some(({ path }) => path === rule.path));
       const names = users.map(({ name }) => name).join(", ");
@@ -105,6 +105,15 @@ function evaluateNamespace({ token, config }: ClusterExam): Verdict | undefined 
   const home = valueOf(token?.token)?.namespace;
   if (home === undefined || namespacePath(config.namespace).startsWith(home)) return undefined;
   return problem(`the token belongs to the namespace ${home}`, `set clusters[].namespace to ${home.slice(0, -1)}`);
+}
+
+function evaluateChildNamespaces({ token, config }: ClusterExam): Verdict | undefined {
+  const { namespaces = [] } = token ?? {};
+  if (namespaces.length === 0 || config.childNamespaces !== undefined) return undefined;
+  return warning(
+    `the printed policies do not cover the namespaces ${shortList(namespaces)}`,
+    "set `childNamespaces: true` on the cluster and write the policies again, or set it to false to leave them out",
+  );
 }
 
 function evaluateSufficientPolicy({ collectors, product }: ClusterExam, held: HeldCapabilities): Verdict {

@@ -24,11 +24,7 @@ export async function reviewPage(plan: Plan, settings: Settings, files: readonly
   return `${parts.join("\n\n")}\n`;
 }
 
-function overview(
-  plan: Plan,
-  { access, clusters }: Config,
-  files: readonly NewFile[],
-): readonly string[] {
+function overview(plan: Plan, { access, clusters }: Config, files: readonly NewFile[]): readonly string[] {
   const { helm, listen, isWatchOnly, found } = plan;
   const [mount = ""] = clusters.flatMap(({ auth }) => auth?.mount ?? []);
   const approvers = `${codes(access.people.map(({ name }) => name))} may approve.`;

@@ -36,15 +36,15 @@ const TOPICS: readonly (readonly [string, readonly string[]])[] = [
   ["Leases and tokens, without their values", ["sys/leases", "auth/token/lookup-accessor"]],
   ["Policies, entities and groups", ["sys/policies/acl/", "identity/"]],
   ["PKI issuers and roles, without private keys", ["pki/", "pki_int/", "pki-int/"]],
-  [
-    "Database connections, **with their URLs and any password written in them**",
-    ["database/config/", "database/static-roles/"],
-  ],
+  ["The names of database connections, without their URLs", ["database/config/"]],
   [
     "Its own token",
     ["auth/token/lookup-self", "auth/token/renew-self", "auth/token/revoke-self", "sys/capabilities-self"],
   ],
 ];
+
+const NAMESPACES_NOTE =
+  "The rules that begin with `+/` repeat some of these paths for child namespaces. They also match a secret with such a name, as in `kv/sys/mounts`.";
 
 function readingSection(settings: Settings): readonly string[] {
   const rules = policyRules(settings, "all");
@@ -60,7 +60,8 @@ function readingSection(settings: Settings): readonly string[] {
     "## What sealwatch can read",
     `sealwatch always holds a token with the policy ${code(POLICY_NAMES.all)}, ${isReadOnly(settings.config) ? "and no other" : "and with Vault's `default` policy"}.`,
     table(["What", "Paths that begin with"], rows),
-    `Vault demands \`update\` for ${codes(updated)}, which only look something up or concern this token. The rules that begin with \`+/\` repeat some of these paths for child namespaces. They also match a secret with such a name, as in \`kv/sys/mounts\`.`,
+    `Vault demands \`update\` for ${codes(updated)}, which only look something up or concern this token.`,
+    ...(own.length < rules.length ? [NAMESPACES_NOTE] : []),
   ];
 }
 

@@ -42,6 +42,8 @@ export async function reconfigureFromInit(
   const { listen, slack, access, runbooks } = parse(await readFile(configFile, "utf8"));
   await rm(configFile);
   const connected = { ...shell, VAULT_ADDR: (await cluster.activeNode()).address };
+  // Drills also act in a child namespace, and `init` covers namespaces only if it finds one.
+  if (cluster.product === "openbao") await cluster.call(await cluster.activeNode(), "POST", "sys/namespaces/first", {});
   const options = ["--name", "prod", "--approver", "bob", "--approver", "carol", "--out", directory];
   const { code, err } = await call(["init", ...options], connected);
   if (code !== 0) throw new Error(err);

@@ -165,6 +165,7 @@ async function startSite(product: ServerProduct) {
   const database = stack.use(await startPostgresql());
   const entry = ({ directory }: { readonly directory: string }) => ({
     operator: { auth: { method: "approle", roleId: "operator", secretId: { file: join(directory, "secret-id") } } },
+    readDatabaseConnections: true,
   });
   const started = stack.use(await startDrill({ product, nodes: 1 }, { entry }));
   const fixture: DrillFixture = { ...started, secrets: () => [...started.secrets(), OLD_PASSWORD] };
