@@ -38,7 +38,9 @@ describeWith(["kube-apiserver", "etcd", "openbao", "openssl"], "a StatefulSet on
     for (const missing of grants) {
       await account.grant(grants.filter((grant) => grant !== missing));
       const denied = (await failuresOf([...reads, ...changes])).filter(({ reason }) => reason === "denied");
-      expect(denied.map(({ message }) => message)).toEqual([expect.stringContaining(describeGrant(missing))]);
+      // The error also names the pod or the claim, which this Role does not.
+      const messages = denied.map(({ message }) => message.replace(/(?<=` of `p[\w/]+`) \S+(?= in namespace)/u, ""));
+      expect(messages).toEqual([expect.stringContaining(describeGrant(missing))]);
       expect(await workload.may(missing, options)).toBe(false);
     }
     await account.grant(grants);

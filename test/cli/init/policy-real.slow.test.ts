@@ -2,10 +2,11 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
+import { waitFor } from "../../../src/demo/wait-for.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeOnBoth, describeWith } from "../../support/real.ts";
 import { openShell } from "../../system/acceptance/admin-shell.ts";
-import { runLine, type Account } from "../../system/acceptance/quick-start-shell.ts";
+import { runLine, startLine, type Account } from "../../system/acceptance/quick-start-shell.ts";
 
 jest.setTimeout(300_000);
 
@@ -72,9 +73,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "the policies that init writes",
 
     expect(await leaks()).toEqual([]);
     expect(await readFile(join(you.cwd, "vault-setup.sh"), "utf8")).not.toContain('"+/');
-    expect(await runLine("sealwatch run rotate-database-root connection=orders || true", you)).toContain(
-      "readDatabaseConnections",
-    );
+    const run = stack.use(startLine("sealwatch run rotate-database-root connection=orders", you));
+    await waitFor("the key to set", async () => run.said().includes("readDatabaseConnections") || undefined, { timeoutMs: 60_000 });
     await addToCluster(you, "readDatabaseConnections: true");
     expect(await leaks()).toEqual(["database/config/orders"]);
   });
