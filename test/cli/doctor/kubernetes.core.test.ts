@@ -23,7 +23,11 @@ describe("sealwatch doctor, with kubernetes", () => {
 
   it.each<[string, string, FakeKubernetes]>([
     ["ok", "the Role permits all", {}],
-    ["problem", "lacks `create` of `pods/eviction` server-0 in namespace secrets", { denied: ["create pods/eviction"] }],
+    [
+      "problem",
+      "lacks `create` of `pods/eviction` server-0 in namespace secrets",
+      { denied: ["create pods/eviction"] },
+    ],
     ["ok", "the Role permits all", { denied: ["create pods/eviction"], settings: { readOnly: true } }],
     ["warning", "lacks `get` of `nodes`", { denied: ["get nodes"] }],
     ["problem", "ECONNREFUSED", { isApiUp: false }],
