@@ -106,8 +106,9 @@ steps:
             title: Restore the snapshot into `${inputs.node}`
             summary: Restore the snapshot into it. Do not restart the node until the restore is done.
             manual:
-              - Enter the temporary root token at the prompt. `-force` is needed because the snapshot has other keys.
-              - The command before the restore raises the raft index, so that no old disk can pass as up to date.
+              - Enter the temporary root token at the prompt.
+              - The long command raises the raft index, so that no old disk can pass as up to date.
+              - The last command restores the snapshot, and needs `-force` because the snapshot has other keys.
               - { only: shamir, say: The node then seals itself. }
               - "*Do not restart the node* until this step ends: the command returns before the restore is done."
             secrets: true

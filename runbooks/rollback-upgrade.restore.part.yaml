@@ -73,8 +73,8 @@ steps:
         title: Restore the snapshot into `${inputs.node}`
         manual:
           - First fetch `${inputs.snapshot}` from ${steps.?held.?place.orValue("where you keep it")}. Log in with the temporary root token, at the prompt.
-          - The command before the restore raises the raft index, so that no old disk can pass as up to date.
-          - "*Do not stop the node* until this step has ended: the command returns before the restore is done."
+          - The long command raises the raft index, so that no old disk can pass as up to date.
+          - "*Do not stop the node* until this step has ended: the last command returns before the restore is done."
           - only: auto-unseal
             say: The node stays unsealed.
           - else: The node then seals itself, because the data has the old keys.

@@ -51,7 +51,6 @@ const INCIDENTS = [
     problem: "data-rolled-back",
     beside: ["quorum-at-risk"],
     harmful: ["remove"],
-    advice: "systemctl stop",
     unwatched: true,
     make: async ({ cluster }) => {
       const { survivor, old } = await recoverLeader(cluster);
