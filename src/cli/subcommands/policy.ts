@@ -106,7 +106,7 @@ function notesFor({ config: { clusters } }: Settings, part: OnePolicy): readonly
   if (part === "snapshots")
     return clusters.some(({ backups }) => backups.some(({ take }) => take?.auth !== undefined)) ? [OWN_TOKEN] : [];
   if (isReadOnly({ clusters })) return [NO_DEFAULT_POLICY];
-  const hasActions = part !== "exporter" && !clusters.every(onlyReadsWithToken);
+  const hasActions = clusters.some((cluster) => makesCalls(cluster, part));
   const minting = clusters.flatMap(({ name, operator }) => (hasActions && operator !== undefined ? [name] : []));
   const watched = clusters.flatMap(({ name, readOnly }) => (hasActions && readOnly === true ? [name] : []));
   return [
@@ -147,7 +147,7 @@ export function policyRules(settings: Settings, part: OnePolicy): readonly Polic
   if (part === "snapshots") return SNAPSHOT_POLICY;
   const reading = part === "runbooks" ? [] : exporterPolicy(config);
   const taking = part === "all" && config.clusters.some(takesWithReadToken) ? SNAPSHOT_POLICY : [];
-  const rules = [...reading, ...taking, ...(part === "exporter" ? [] : runbookRules(settings))];
+  const rules = [...reading, ...taking, ...(part === "exporter" ? [] : runbookRules(settings, part))];
   return mergePolicy(isReadOnly(config) ? strictlyReading(rules) : rules);
 }
 
@@ -181,15 +181,16 @@ function takesWithReadToken({ backups }: ClusterConfig): boolean {
   return backups.some(({ take }) => take !== undefined && take.token === undefined && take.auth === undefined);
 }
 
-/** If every cluster mints tokens or is read-only, this token only reads. Otherwise it must also allow the actions. */
-function runbookRules(settings: Settings): readonly PolicyRule[] {
-  return settings.config.clusters.every(onlyReadsWithToken)
-    ? readingPolicyFor(policySources(settings))
-    : policyFor(policySources(settings));
+function runbookRules(settings: Settings, part: OnePolicy): readonly PolicyRule[] {
+  return settings.config.clusters.some((cluster) => makesCalls(cluster, part))
+    ? policyFor(policySources(settings))
+    : readingPolicyFor(policySources(settings));
 }
 
-function onlyReadsWithToken({ operator, readOnly }: ClusterConfig): boolean {
-  return operator !== undefined || readOnly === true;
+/** Whether the token with this part makes the cluster's approved calls. `operatorToken` has the part `runbooks`. */
+function makesCalls({ operator, operatorToken, readOnly }: ClusterConfig, part: OnePolicy): boolean {
+  if (operator !== undefined || readOnly === true) return false;
+  return part === "runbooks" || (part === "all" && operatorToken === undefined);
 }
 
 export function mintings(settings: Settings): readonly MintingSetup[] {

@@ -32,6 +32,16 @@ describe("sealwatch policy", () => {
     expect((await print("all")).out).toBe(all.out);
   });
 
+  it("gives the calls to `operatorToken`, and not to the read token beside it", async () => {
+    await using files = await startClusterFiles({
+      clusters: [{ name: "prod", nodes: NODES, token: { file: "read" }, operatorToken: { file: "calls" } }],
+    });
+    const print = async (part: string) => paths((await call(["policy", part, "--config", files.config])).out);
+
+    expect(await print("runbooks")).toContain("sys/step-down");
+    expect(await print("all")).not.toContain("sys/step-down");
+  });
+
   it("counts a shipped runbook that is only included", async () => {
     await using files = await startClusterFiles({ runbooks: { directory: "ours" } });
     const texts = ["meaning", "impact", "verify", "escalate", "rollback"].map((key) => `${key}: Words.`);
