@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { DEFAULT_POD_SELECTOR } from "../../lib/pod-selector.ts";
 import { Interval } from "../../runbook/schema.ts";
 import { Auth } from "./auth.ts";
 import { Backup } from "./backup/backup.ts";
@@ -10,9 +11,6 @@ import { SecretDelivery } from "./secret-delivery.ts";
 import { NodeAuditLog, NodeLog } from "./server-logs.ts";
 import { KeyHolders, RaftPath, ServerCommands } from "./site.ts";
 import { KubernetesName, LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";
-
-/** It matches every release of HashiCorp's or OpenBao's chart in a namespace. */
-export const DEFAULT_POD_SELECTOR = "component=server,app.kubernetes.io/name in (vault,openbao)";
 
 const port = z.int().min(1).max(65_535).default(8200).describe("Port of the API.");
 const scheme = z

@@ -1,6 +1,6 @@
-import { DEFAULT_POD_SELECTOR } from "../../config/sections/cluster.ts";
 import { wait } from "../../lib/clock.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
+import { DEFAULT_POD_SELECTOR } from "../../lib/pod-selector.ts";
 import {
   jitteredBackoffMs,
   createNodeCache,
