@@ -173,7 +173,8 @@ async function waitForAck({ waiting, ackMs }: Hub, id: string): Promise<Attempt>
       waiting.delete(id);
       resolve(attempt);
     };
-    const timer = setTimeout(() => settle(failed("timeout")), ackMs);
+    // The app may share this process. Node runs timers before it reads its sockets, where a timely ack may wait.
+    const timer = setTimeout(() => setImmediate(settle, failed("timeout")), ackMs);
     waiting.set(id, settle);
   });
 }

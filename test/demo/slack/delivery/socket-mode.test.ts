@@ -1,4 +1,4 @@
-import { describe, expect, it } from "@jest/globals";
+import { describe, expect, it, jest } from "@jest/globals";
 import { WebSocket } from "ws";
 import { call, connect, openStandIn, TOKENS, until, type Connection } from "../open-stand-in.ts";
 
@@ -76,6 +76,18 @@ describe("the stand-in's socket mode", () => {
     slack.thaw();
     await until(() => envelopes(connection) === 1);
     connection.socket.terminate();
+  });
+
+  it("counts an ack that was sent in time, although the app then keeps their shared process busy", async () => {
+    await using slack = await openStandIn();
+    const { socket } = await connect(slack);
+    jest.useFakeTimers({ doNotFake: ["setImmediate", "nextTick", "queueMicrotask"] });
+    socket.on("message", () => setImmediate(() => jest.advanceTimersByTime(3000)));
+    const delivery = await slack.as("U1").slash("/vault", "1");
+    jest.useRealTimers();
+
+    expect(delivery).toMatchObject({ outcome: "acked" });
+    socket.terminate();
   });
 
   it("cuts everything while slack is down, and takes it up again", async () => {
