@@ -96,7 +96,12 @@ export async function readSessionKey(
 
 /** The account that stands for the token itself. */
 export function tokenCredential(token: Secret, sessionKey: Secret): string {
-  return toAccount(createHmac("sha256", sessionKey.reveal()).update(`personal token:${token.reveal()}`).digest("hex"));
+  return toAccount(keyedDigest(`personal token:${token.reveal()}`, sessionKey));
+}
+
+/** Without the session key, no guess at the text can be tested against the digest. */
+export function keyedDigest(text: string, sessionKey: Secret): string {
+  return createHmac("sha256", sessionKey.reveal()).update(text).digest("hex");
 }
 
 function toAccount(hash: string): string {

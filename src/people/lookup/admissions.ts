@@ -1,10 +1,9 @@
-import { createHmac } from "node:crypto";
 import type { Clock } from "../../lib/clock.ts";
 import type { SecretEnvironment } from "../../lib/files/read-secret.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { Identity } from "../access/identity.ts";
 import { evaluate, type ListedPerson } from "../access/roster.ts";
-import { readTokenAccounts, whyTokenEnded, type TokenHolder } from "../identity/personal-tokens.ts";
+import { keyedDigest, readTokenAccounts, whyTokenEnded, type TokenHolder } from "../identity/personal-tokens.ts";
 import type { Admissions } from "../identity/session-records.ts";
 import { findOwner, holdsClaim, loginOf } from "./identify.ts";
 import type { AccessSettings } from "./settings.ts";
@@ -33,10 +32,9 @@ export async function readAdmissions(sources: AdmissionSources): Promise<Admissi
     const { via, credential = "" } = identity;
     const listed = findOwner(access, loginOf(identity));
     const ended = via === "token" ? whyTokenEnded(credential, listed, tokenAccounts, clock) : undefined;
-    const digest = createHmac("sha256", key.reveal()).update(JSON.stringify([via, credential, settings[via]]));
     return (
       ended ?? {
-        credential: digest.digest("base64url"),
+        credential: keyedDigest(JSON.stringify([via, credential, settings[via]]), key),
         listed: listed?.name,
         roleSources: roleSourcesOf(access, listed, identity),
       }
