@@ -127,9 +127,9 @@ service:
   annotations: {}
 
 ingress:
-  # -- Creates an Ingress. Without `config.signIn`, put a login in front.
+  # -- Creates an Ingress.
   enabled: false
-  # -- What the Ingress exposes: `pages` (the web UI), `slack`, `webhook`, `metrics`, `api`.
+  # -- What the Ingress exposes: `pages` (the web UI), `slack`, `webhook`, `metrics`, `api`, `logs`.
   # @schema published
   publish: [pages]
   # -- Default: the host of `config.externalUrl`.
@@ -144,7 +144,7 @@ ingress:
   annotations: {}
 
 httpRoute:
-  # -- Creates an HTTPRoute of the Gateway API. Without `config.signIn`, put a login in front.
+  # -- Creates an HTTPRoute of the Gateway API.
   enabled: false
   # -- What the route exposes, as `ingress.publish`.
   # @schema published

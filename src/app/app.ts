@@ -78,7 +78,7 @@ async function start({ settings, env, logger, flags }: AppOptions, cleanup: Clea
     return isGood;
   };
   const context = { ...monitoring, runs, reload, slackRouter: createSlackRouter() };
-  const { address, close } = await startServer(context, flags?.healthListen);
+  const { address, close } = await startServer(context, flags);
   cleanup.add(parts.stop);
   cleanup.add(close);
   cleanup.add(async () => await parts.stop("slack"));

@@ -29,6 +29,8 @@ export type ServeFlags = {
   readonly webConfigFile?: string | undefined;
   /** A second address or Unix socket that serves only `/-/healthy` and `/-/ready`, without TLS or login. */
   readonly healthListen?: string | undefined;
+  /** More host names of the pages, separated by commas. */
+  readonly allowedHosts?: string | undefined;
   /** Turns `exporter.compatMetrics` on, whatever the file says. */
   readonly compatMetrics?: boolean | undefined;
 };

@@ -9,12 +9,13 @@ import { createIncidents } from "../incidents/read-incidents.ts";
 import { cacheFirstSuccess } from "../lib/cache.ts";
 import { siteOf, type Site } from "../lib/site.ts";
 import { trimTrailingSlashes } from "../lib/slashes.ts";
+import type { Role } from "../people/access/person.ts";
 import { shortagesOf } from "../runs/engine/approver-shortage.ts";
+import { hasRole } from "../web/api-access.ts";
 import { createClusterReader } from "../web/cluster-reader.ts";
 import { createMeasure } from "../web/measure.ts";
 import { createWebRouter } from "../web/router.ts";
 import type { SignIn } from "../web/sign-in/sign-in.ts";
-import { mayReadDetails } from "../web/sign-in/visitor.ts";
 import type { ExportRun, Sources } from "../web/sources.ts";
 import { createPollCluster } from "./diagnose.ts";
 import type { LazyRunService } from "./lazy-runs.ts";
@@ -25,7 +26,7 @@ import type { MonitoringContext } from "./monitoring.ts";
 
 type WebContext = MonitoringContext & { readonly runs: LazyRunService };
 
-type OpenWeb = { readonly router: Router; readonly mayRead: (request: Request) => Promise<boolean> };
+type OpenWeb = { readonly router: Router; readonly hasRole: (request: Request, role: Role) => Promise<boolean> };
 
 /** The pages and, if people can sign in, the API and the MCP endpoint. `address` is where the server listens. */
 export async function openWeb(context: WebContext, address: string): Promise<OpenWeb> {
@@ -71,7 +72,7 @@ export async function openWeb(context: WebContext, address: string): Promise<Ope
       logger,
     }),
   );
-  return { router, mayRead: async (request) => signIn === undefined || (await mayReadDetails(signIn, request)) };
+  return { router, hasRole: async (request, role) => signIn !== undefined && (await hasRole(signIn, request, role)) };
 }
 
 const NO_SIGN_IN = {

@@ -9,8 +9,8 @@ import { systemClock } from "./system.ts";
 const FRESH_MS = 15_000;
 
 /**
- * Lets runs record the log lines of their last diagnosis. Without sign-in, or with `anonymous: everything`, anyone who
- * reaches the port can read a run's record, so no log lines are recorded then (P18).
+ * Lets runs record the log lines of their last diagnosis. Without sign-in, or with `anonymous: everything`, people
+ * without a role can read a run's record, so no log lines are recorded then (P18).
  */
 export function withLogQuoting(diagnose: PollCluster, { signIn }: Pick<Config, "signIn">): ActionServices {
   if (signIn === undefined || signIn.anonymous === "everything") return { diagnose };

@@ -1,4 +1,4 @@
-import express, { type Router } from "express";
+import express, { type Request, type Router } from "express";
 import type { Credentials } from "../alerting/credentials.ts";
 import { createAlertmanagerRouter } from "../alerting/webhook.ts";
 import type { Config } from "../config/schema.ts";
@@ -8,18 +8,20 @@ import { cacheFirstSuccess } from "../lib/cache.ts";
 import type { Clock } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
+import type { Role } from "../people/access/person.ts";
 import type { AlertGroup } from "../runs/runner/ports.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
 import { createDeferredHandler, type DeferredHandler } from "../slack/transport/transport.ts";
+import { createAdmission, isOwnHost } from "../web/server/admission.ts";
 import { createLifecycleRouter, startHealthServer, type Readiness } from "../web/server/lifecycle.ts";
 import { parseHealthListen } from "../web/server/listen.ts";
 import { verifyClient, type ClientVerdict } from "../web/server/node-server.ts";
-import { startHttpServer, type HttpServer } from "../web/server/server.ts";
+import { isTrusted, startHttpServer, type HttpServer } from "../web/server/server.ts";
 import type { LazyRunService } from "./lazy-runs.ts";
 import { logsRouter } from "./logs-subsystem.ts";
 import { formatSubsystems } from "./subsystems.ts";
 import { systemClock } from "./system.ts";
-import type { MonitoringContext } from "./monitoring.ts";
+import type { MonitoringContext, ServeFlags } from "./monitoring.ts";
 
 export type ServerContext = MonitoringContext & {
   readonly runs: LazyRunService;
@@ -28,26 +30,42 @@ export type ServerContext = MonitoringContext & {
 };
 
 /** Starts the main server, then the one for health checks. Throws if the main one cannot listen. */
-export async function startServer(context: ServerContext, healthListen: string | undefined): Promise<HttpServer> {
+export async function startServer(context: ServerContext, flags: ServeFlags = {}): Promise<HttpServer> {
   const { config, reloadable, logger, exporter, reload, slackRouter, bot, parts } = context;
+  const { healthListen, allowedHosts = "" } = flags;
   const healthAddress = healthListen === undefined || healthListen === "" ? undefined : parseHealthListen(healthListen);
   const ready = createReadiness({ config, bot: () => bot.slack, clock: systemClock });
   // Loaded on the first request, so that a pure exporter never loads the pages.
   const web = cacheFirstSuccess(async () => await (await import("./open-web.ts")).openWeb(context, server.address));
+  const hasRole = async (request: Request, role: Role): Promise<boolean> =>
+    config.signIn !== undefined && (await (await web()).hasRole(request, role));
+  const hosts = hostNames(config, allowedHosts);
+  const admission = createAdmission({ hosts, hasRole });
   const lifecycle = createLifecycleRouter({
     ready,
     parts: ({ withReasons }) =>
       formatSubsystems(
         withReasons ? parts.status() : parts.status().map(({ name, state, since }) => ({ name, state, since })),
       ),
-    mayRead: async (request) => config.signIn === undefined || (await (await web()).mayRead(request)),
+    mayRead: async (request, response) =>
+      config.signIn === undefined
+        ? isTrusted(response)
+        : isOwnHost(request, hosts) && (config.signIn.anonymous === "everything" || (await hasRole(request, "viewer"))),
     reload: async () => ((await reload()) ? [] : reloadable.problems()),
   });
   const slack = config.slack?.mode === "http" ? [slackRouter.router] : [];
   const server: HttpServer = await startHttpServer({
     listen: config.listen,
     externalUrl: config.externalUrl,
-    routers: [lifecycle, ...exporter.routers, ...webhook(context), logsRouter(context), ...slack, pages(web)],
+    routers: [
+      admission,
+      lifecycle,
+      ...exporter.routers,
+      ...webhook(context),
+      logsRouter(context),
+      ...slack,
+      pages(web),
+    ],
     logger,
     ...(reloadable.web === undefined ? {} : { web: { access: reloadable.web, clock: systemClock } }),
   });
@@ -60,6 +78,13 @@ export async function startServer(context: ServerContext, healthListen: string |
       await server.close();
     },
   };
+}
+
+/** A name may have been typed as an address, with a scheme or a port. */
+function hostNames({ externalUrl = "", listen }: Config, allowedHosts: string): readonly string[] {
+  return [externalUrl, listen, ...allowedHosts.split(/[\s,]+/u)].flatMap(
+    (address) => URL.parse(address.includes("://") ? address : `http://${address}`)?.hostname ?? [],
+  );
 }
 
 function webhook(context: ServerContext): readonly Router[] {

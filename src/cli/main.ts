@@ -99,6 +99,11 @@ function addServerCommands(program: Command, cli: Cli): void {
       env["SEALWATCH_HEALTH_LISTEN"],
     )
     .option(
+      "--allowed-hosts <names>",
+      "Also serve the web UI under these host names, separated by commas. The name in `externalUrl` is always allowed. You can set SEALWATCH_ALLOWED_HOSTS instead",
+      env["SEALWATCH_ALLOWED_HOSTS"],
+    )
+    .option(
       "--compat-metrics",
       "Also export the nine metrics of grapeshot/vault_exporter, so that existing dashboards keep working",
     )

@@ -1,11 +1,11 @@
 /* The API behind `status`, `why`, `changes`, `expiry` and `silence`. */
-import type { Request, RequestHandler, Response, Router } from "express";
+import type { RequestHandler, Router } from "express";
 import { z } from "zod";
 import type { ClusterSilences } from "../alerting/cluster-silences.ts";
 import type { Reporter } from "../diagnosis/reports/reporter.ts";
 import { clusterNames } from "../lib/cluster-names.ts";
 import { findSecret } from "../lib/secret.ts";
-import { explainDenial, LOG_READER_ROLE, type Actor } from "../people/access/person.ts";
+import type { Actor } from "../people/access/person.ts";
 import { identify, refuse, refuseUnknownCluster } from "./api-access.ts";
 import { redactTexts } from "./redact-run.ts";
 import type { WebOptions } from "./routes/web.ts";
@@ -32,11 +32,12 @@ const Removal = z.object({ id: z.string() });
 
 export function addClusterRoutes(router: Router, options: ClusterRouteOptions): void {
   const { clusters, leftOut, reporter } = options;
-  router.get(
-    "/clusters",
-    asLogReader(options, async (_request, response) => response.json(clusterNames(clusters(), leftOut?.()))),
-  );
+  router.get("/clusters", (_request, response) => void response.json(clusterNames(clusters(), leftOut?.())));
   for (const [kind, report] of Object.entries(reporter)) router.get(`/reports/${kind}`, sendReports(options, report));
+}
+
+/** These routes admit a person without a role too, because a silence's own refusal says which role it needs. */
+export function addSilenceRoutes(router: Router, options: ClusterRouteOptions): void {
   router.get(
     "/silences",
     sendSilenceResult(options, async ({ list }) => await list()),
@@ -57,28 +58,16 @@ export function addClusterRoutes(router: Router, options: ClusterRouteOptions): 
   );
 }
 
-/** Reports quote the logs and name callers, so they need a role, whatever is open to visitors (P18). */
-function asLogReader(
-  { signIn }: ClusterRouteOptions,
-  handle: (request: Request, response: Response) => Promise<unknown>,
-): RequestHandler {
-  return async (request, response) => {
-    const why = explainDenial(await identify(signIn, request), { verb: "see clusters", role: LOG_READER_ROLE });
-    if (why === undefined) await handle(request, response);
-    else refuse(response, 403, why);
-  };
-}
-
 function sendReports(options: ClusterRouteOptions, report: Reporter[keyof Reporter]): RequestHandler {
-  return asLogReader(options, async (request, response) => {
+  return async (request, response) => {
     const { data } = ReportRequest.safeParse(request.query);
     if (data === undefined) return refuse(response, 400, "the request takes at most one cluster and one query");
     const { cluster, query } = data;
     if (findSecret(query) !== undefined) return refuse(response, 400, "that looks like a secret, so rotate it");
     const wanted = options.clusters().filter(({ name }) => cluster === undefined || name === cluster);
     if (wanted.length === 0) return refuseUnknownCluster(response);
-    return response.json(redactTexts(await Promise.all(wanted.map(async (each) => await report(each, query)))));
-  });
+    response.json(redactTexts(await Promise.all(wanted.map(async (each) => await report(each, query)))));
+  };
 }
 
 /** `call` gives undefined for a body that it cannot read. */

@@ -1,23 +1,16 @@
-import express, {
-  type ErrorRequestHandler,
-  type Request,
-  type RequestHandler,
-  type Response,
-  type Router,
-} from "express";
+import express, { type ErrorRequestHandler, type RequestHandler, type Response, type Router } from "express";
 import { z } from "zod";
 import type { ClusterStatusView } from "../diagnosis/views/status-view.ts";
 import { FailureError } from "../lib/failure.ts";
 import { redact } from "../lib/secret.ts";
-import { explainDenial, type Actor } from "../people/access/person.ts";
 import type { AvailableRunbooks } from "../runbook/request/read-request.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { viewRun } from "../runs/engine/view.ts";
 import type { RunResponse } from "../runs/runner/ports.ts";
 import { catchUpOf } from "../runs/screen/catch-up.ts";
 import { quotesFor } from "../runs/screen/own-quotes.ts";
-import { identify, refuse, refuseUnknownCluster, requireToken } from "./api-access.ts";
-import { addClusterRoutes, type ClusterRouteOptions } from "./api-clusters.ts";
+import { callerOf, identify, refuse, refuseUnknownCluster, requireRole, requireToken } from "./api-access.ts";
+import { addClusterRoutes, addSilenceRoutes, type ClusterRouteOptions } from "./api-clusters.ts";
 import { readRequest } from "./requests.ts";
 import type { WebOptions } from "./routes/web.ts";
 import { redactTexts, redactRun } from "./redact-run.ts";
@@ -73,11 +66,9 @@ export function createApiRouter(options: ApiOptions): Router {
     response.json({});
   });
   router.get("/me", async (request, response) => void response.json(await identify(signIn, request)));
-  router.get("/runbooks", async (request, response) => {
-    const why = explainDenial(await identify(signIn, request), { verb: "see runbooks", role: "viewer" });
-    if (why === undefined) response.json(offerOf(options));
-    else refuse(response, 403, why);
-  });
+  addSilenceRoutes(router, options);
+  router.use(requireRole(signIn));
+  router.get("/runbooks", (_request, response) => void response.json(offerOf(options)));
   router.get(
     "/clusters/:name/next",
     sendOfCluster(options, ({ next }) => next),
@@ -95,14 +86,11 @@ export function createApiRouter(options: ApiOptions): Router {
   return router;
 }
 
-/** A cluster's view has lines of the nodes' logs, so the caller needs a role (P18). */
 function sendOfCluster(
-  { signIn, clusters, poll }: ApiOptions,
+  { clusters, poll }: ApiOptions,
   select: (view: ClusterStatusView, query: Readonly<Record<string, unknown>>) => object | undefined,
 ): RequestHandler<{ name: string }> {
   return async (request, response) => {
-    const why = explainDenial(await identify(signIn, request), { verb: "see clusters", role: "viewer" });
-    if (why !== undefined) return refuse(response, 403, why);
     const cluster = clusters().find(({ name }) => name === request.params.name);
     if (cluster === undefined) return refuseUnknownCluster(response);
     const selected = select(await poll(cluster), request.query);
@@ -111,13 +99,9 @@ function sendOfCluster(
   };
 }
 
-/**
- * Sends the list of incidents, or one incident with its timeline. Incidents have log lines, so the caller needs a role.
- */
-function sendIncidents({ signIn, incidents }: ApiOptions): RequestHandler<{ id?: string }> {
+/** Sends the list of incidents, or one incident with its timeline. */
+function sendIncidents({ incidents }: ApiOptions): RequestHandler<{ id?: string }> {
   return async (request, response) => {
-    const why = explainDenial(await identify(signIn, request), { verb: "see incidents", role: "viewer" });
-    if (why !== undefined) return refuse(response, 403, why);
     const { id } = request.params;
     const found = await (id === undefined
       ? incidents?.list({ withLogs: true })
@@ -128,10 +112,8 @@ function sendIncidents({ signIn, incidents }: ApiOptions): RequestHandler<{ id?:
   };
 }
 
-function sendCatchUp({ signIn, runs, clusters, poll, incidents, clock }: ApiOptions): RequestHandler<{ id: string }> {
+function sendCatchUp({ runs, clusters, poll, incidents, clock }: ApiOptions): RequestHandler<{ id: string }> {
   return async (request, response) => {
-    const why = explainDenial(await identify(signIn, request), { verb: "see runs", role: "viewer" });
-    if (why !== undefined) return refuse(response, 403, why);
     const run = (await runs.get(request.params.id))?.run;
     if (run === undefined) return refuseUnknownRun(response);
     const cluster = clusters().find(({ name }) => name === run.cluster);
@@ -167,60 +149,35 @@ function offerOf({ catalog, clusters, leftOut }: ApiOptions): AvailableRunbooks 
 }
 
 function addRunRoutes(router: Router, { signIn, runs, events, exportRun }: ApiOptions): void {
-  const asViewer =
-    (
-      handle: (request: Request<{ id: string }>, response: Response, by: Actor) => Promise<unknown>,
-    ): RequestHandler<{ id: string }> =>
-    async (request, response) => {
-      const by = await identify(signIn, request);
-      const why = explainDenial(by, { verb: "see runs", role: "viewer" });
-      if (why === undefined) await handle(request, response, by);
-      else refuse(response, 403, why);
-    };
-  router.get(
-    "/runs",
-    asViewer(async ({ query }, response) =>
-      response.json(await runs.summaries({ limit: Limit.parse(query["limit"]) })),
-    ),
-  );
-  router.post(
-    "/runs",
-    asViewer(async ({ body }, response, by) => {
-      const { data } = Start.safeParse(body);
-      if (data === undefined) return refuse(response, 400, "the request needs a runbook, and inputs that are texts");
-      return sendResult(response, await signIn.runs.start({ ...data, by, origin: { surface: "cli" } }));
-    }),
-  );
-  router.get(
-    "/runs/:id",
-    asViewer(async ({ params: { id }, query }, response) => {
-      const loaded = await runs.get(id);
-      if (loaded === undefined) return refuseUnknownRun(response);
-      if (query["seen"] === String(loaded.version)) return response.status(204).end();
-      return response.json({ ...redactRun(loaded), prompt: viewRun(loaded.run).prompt });
-    }),
-  );
-  router.post(
-    "/runs/:id",
-    asViewer(async ({ params: { id }, body }, response, by) => {
-      const request = await readRequest(body, { ...signIn, runId: id, by });
-      return sendResult(
-        response,
-        typeof request === "string" ? { ok: false, code: "inputs", why: request } : await signIn.runs.request(request),
-      );
-    }),
-  );
-  router.get(
-    "/runs/:id/events",
-    asViewer(async ({ params: { id } }, response) => response.json(redactTexts(await events(id)))),
-  );
-  router.get(
-    "/runs/:id/export",
-    asViewer(async ({ params: { id }, query }, response) => {
-      const text = await exportRun(id, Format.catch("markdown").parse(query["format"]), { withLogs: true });
-      return text === undefined ? refuseUnknownRun(response) : response.json({ text });
-    }),
-  );
+  router.get("/runs", async ({ query }, response) => {
+    response.json(await runs.summaries({ limit: Limit.parse(query["limit"]) }));
+  });
+  router.post("/runs", async ({ body }, response) => {
+    const { data } = Start.safeParse(body);
+    if (data === undefined) return refuse(response, 400, "the request needs a runbook, and inputs that are texts");
+    sendResult(response, await signIn.runs.start({ ...data, by: callerOf(response), origin: { surface: "cli" } }));
+  });
+  router.get("/runs/:id", async ({ params: { id }, query }, response) => {
+    const loaded = await runs.get(id);
+    if (loaded === undefined) refuseUnknownRun(response);
+    else if (query["seen"] === String(loaded.version)) response.status(204).end();
+    else response.json({ ...redactRun(loaded), prompt: viewRun(loaded.run).prompt });
+  });
+  router.post("/runs/:id", async ({ params: { id }, body }, response) => {
+    const request = await readRequest(body, { ...signIn, runId: id, by: callerOf(response) });
+    sendResult(
+      response,
+      typeof request === "string" ? { ok: false, code: "inputs", why: request } : await signIn.runs.request(request),
+    );
+  });
+  router.get("/runs/:id/events", async ({ params: { id } }, response) => {
+    response.json(redactTexts(await events(id)));
+  });
+  router.get("/runs/:id/export", async ({ params: { id }, query }, response) => {
+    const text = await exportRun(id, Format.catch("markdown").parse(query["format"]), { withLogs: true });
+    if (text === undefined) refuseUnknownRun(response);
+    else response.json({ text });
+  });
 }
 
 function sendResult(response: Response, result: RunResponse): void {

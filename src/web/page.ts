@@ -4,6 +4,7 @@ import type { Response } from "express";
 import { html, Html, type Page } from "../lib/html.ts";
 import { findSecret } from "../lib/secret.ts";
 import { SCRIPT } from "./script.ts";
+import { findRoute } from "./server/routes.ts";
 import { visitorOf } from "./sign-in/visitor.ts";
 import { STYLE } from "./style/style.ts";
 
@@ -61,6 +62,7 @@ export function signInUrl(response: Response): string | undefined {
 }
 
 function renderPage({ title, body, live, refreshSeconds, isWide }: Page, response: Response): Html {
+  const { signIn, mayRead } = visitorOf(response);
   const version = live?.version !== undefined && html` data-version="${live.version}"`;
   // Without JavaScript the page reloads itself, unless that would clear what a person has typed into a form or a note.
   const reloads = live !== undefined && !body.text.includes(live.version === undefined ? "<textarea" : "<form");
@@ -79,7 +81,7 @@ function renderPage({ title, body, live, refreshSeconds, isWide }: Page, respons
         <p id="lost" role="alert" hidden></p>
         <header><a class="unseen" href="#main">Skip to the content</a><a class="brand icon" href="/"><span>sealwatch</span></a><nav>${navigation(response)}</nav></header>
         <main id="main" ${live !== undefined && html`data-live="${live.url}"${version}`}>${visitorNotice(response)}${body}</main>
-        <footer>${visitorOf(response).signIn === undefined && html`<a href="/exporter">Exporter</a><a href="/metrics">Metrics</a>`}</footer>
+        <footer>${signIn === undefined && mayRead && html`<a href="/exporter">Exporter</a><a href="/metrics">Metrics</a>`}</footer>
         <p id="said" class="unseen" role="status"></p><script>${new Html(SCRIPT)}</script>
       </body>
     </html>`;
@@ -99,11 +101,14 @@ function navigation(response: Response): Html {
 }
 
 function visitorNotice(response: Response): Html | undefined {
-  const { person, why, mayRead } = visitorOf(response);
+  const { signIn, person, why, mayRead } = visitorOf(response);
   const url = signInUrl(response);
   const link = url !== undefined && html` <a href="${url}">Sign in</a>`;
   if (why !== undefined) return html`<p class="banner warn">You are not signed in: ${why}.${link}</p>`;
-  if (mayRead || response.req.baseUrl.startsWith("/sign-in")) return undefined;
+  const { baseUrl, path } = response.req;
+  if (mayRead || baseUrl.startsWith("/sign-in") || findRoute(path)?.access !== "summary") return undefined;
+  if (signIn === undefined)
+    return html`<p class="banner idle">You see only a summary, because sign-in is not set up. <a href="/runs">How to see more</a></p>`;
   const lack = person === undefined ? "you are not signed in" : html`<a href="/sign-in">you have no role</a>`;
   return html`<p class="banner idle">You see only a summary, because ${lack}.${link}</p>`;
 }

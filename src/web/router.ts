@@ -5,6 +5,7 @@ import { createClusterReader, createPollAll } from "./cluster-reader.ts";
 import { limitPages } from "./limit.ts";
 import { sendPage } from "./page.ts";
 import { unavailablePage } from "./pages/error-pages.ts";
+import { guardPrivatePages } from "./private-pages.ts";
 import { showChanges } from "./routes/changes.ts";
 import { handleNoteForm, showIncident, showIncidents } from "./routes/incidents.ts";
 import { showOverview } from "./routes/overview.ts";
@@ -15,14 +16,17 @@ import { showWhy } from "./routes/why.ts";
 import { createSignInRouter } from "./sign-in/router.ts";
 import { identifyVisitor } from "./sign-in/visitor.ts";
 
-/** The pages of the web UI. A GET request never changes anything, and without `signIn` no request does. */
+/**
+ * The pages of the web UI, each of which needs its line in `server/routes.ts`. A GET request never changes anything,
+ * and without `signIn` no request does.
+ */
 export function createWebRouter(options: WebOptions): Router {
   const { signIn, clock, logger = silentLogger } = options;
   const poll = createClusterReader(options.poll, clock);
   const web: Web = { ...options, logger, poll, pollAll: createPollAll(poll, clock, options.timers) };
   const router = express.Router();
   if (signIn !== undefined) router.use(identifyVisitor(signIn));
-  router.use(limitPages(clock));
+  router.use(limitPages(clock), guardPrivatePages);
   router.get(["/", "/clusters/:cluster"], showOverview(web));
   router.get("/why", showWhy(web));
   router.get("/changes", showChanges(web));

@@ -122,7 +122,7 @@ async function watch() {
     await look();
     if (new Date() - seen > 30000) why = "No update while something is selected";
   } catch (error) {
-    why = error.status === 429 ? "Too many pages are open at once" : "sealwatch does not answer";
+    why = { 403: "Reload, and sign in again", 429: "Too many pages are open at once" }[error.status] ?? "sealwatch does not answer";
     if (error.status === 429) pause = 10000 * (1 + Math.random());
   }
   if (why !== "") lost.textContent = why + ": this page is as of " + seen.toLocaleTimeString();

@@ -53,7 +53,8 @@ const WAYS = [
 ];
 
 describe.each(["/tools/sealwatch", "/runbooks"])("the pages with %s in externalUrl", (path) => {
-  const externalUrl = `https://tools.example.org${path}/`;
+  // On loopback, so that the crawler may read everything without a sign-in.
+  const externalUrl = `http://localhost:8080${path}/`;
   const stack = new AsyncDisposableStack();
   let pagesOfRuns: string;
 
@@ -102,8 +103,8 @@ describe.each(["/tools/sealwatch", "/runbooks"])("the pages with %s in externalU
         poll: pollFakeCluster,
         clock: { now: () => NIGHT },
       });
-      router.get(["/metrics", "/exporter"], (_request, response) => void response.end());
-      const server = await startHttpServer({ listen: "127.0.0.1:0", externalUrl, routers: [router] });
+      const exporter = express.Router().get(["/metrics", "/exporter"], (_request, response) => void response.end());
+      const server = await startHttpServer({ listen: "127.0.0.1:0", externalUrl, routers: [router, exporter] });
       stack.defer(server.close);
       pagesOfRuns = server.address;
     });

@@ -100,7 +100,7 @@ describe("a person who is signed in", () => {
 });
 
 describe("a visitor who is not signed in", () => {
-  it("sees that a run waits, but no person, note, call or address", async () => {
+  it("sees no run, person, note, call or address", async () => {
     const { runId, path } = await startToGate(fixture);
     await post(fixture, path, { type: "note", text: "the password is in the safe" }, fixture.as("alice"));
     const paths = ["/", "/runs", "/runs?q=alice", "/runbooks/hand-over", path, `${path}.json`];
@@ -108,8 +108,8 @@ describe("a visitor who is not signed in", () => {
 
     const pages = await Promise.all([...paths, ...exports].map(async (each) => await pageAt(fixture, each)));
 
-    expect(pages[0]).toContain(runId);
-    expect(pages[2]).not.toContain(runId);
+    expect(pages.slice(0, 4).join("\n")).not.toContain(runId);
+    // The link that signs in repeats the search.
     const all = pages.toSpliced(2, 1).join("\n");
     for (const hidden of ["alice", "in the safe", "planHash", ...fixture.cluster.nodes.map(({ address }) => address)])
       expect({ hidden, shown: all.includes(hidden) }).toEqual({ hidden, shown: false });
@@ -218,12 +218,12 @@ describe("10,000 listeners", () => {
     };
 
     const flood = Promise.all(Array.from({ length: 100 }, listen));
-    await waitFor("a refusal", async () => refusals[0], { timeoutMs: 60_000 });
+    await waitFor("a refusal", async () => refusals.find((each) => each.startsWith("429")), { timeoutMs: 60_000 });
 
     expect(await pageAt(fixture, path, fixture.as("bob"))).toContain("Approval needed");
     expect(await pageAt(fixture, "/metrics")).toContain("sealwatch_node_sealed");
     await flood;
-    expect(new Set(refusals)).toEqual(new Set(["429 10"]));
+    expect(new Set(refusals)).toEqual(new Set(["403 undefined", "429 10"]));
   });
 });
 

@@ -88,6 +88,13 @@ describeWith(["chromium"], "a run's page in a browser", () => {
     await page.getByText("sealwatch does not answer").waitFor({ state: "hidden" });
   });
 
+  it("asks for a new sign-in once the visitor may no longer read the run", async () => {
+    await open(loaded(manual));
+    await page.setExtraHTTPHeaders({ "X-Forwarded-For": "192.0.2.7" });
+
+    await page.getByRole("alert").getByText("sign in again").waitFor();
+  });
+
   it("does not take a command away while someone copies it", async () => {
     await open(loaded(manual));
     await page.getByText("ping -c1 vault-2").selectText();

@@ -59,7 +59,7 @@ describe("the overview", () => {
   it.each(["responder", "viewer", "signed out"] as const)("offers Join only to who may join: %s", async (visitor) => {
     await using web = await serveFleet(THREE, {}, visitor);
     const page = await web.main("/");
-    expect(page).toContain('href="/runs/R1"');
+    expect(page.includes("R1")).toBe(visitor !== "signed out");
     expect(page.includes('action="/runs/R1"')).toBe(visitor === "responder");
   });
 

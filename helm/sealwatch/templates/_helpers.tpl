@@ -257,6 +257,13 @@ The paths that an Ingress or an HTTPRoute leads to, as a JSON list of `path` and
 {{- toJson $paths -}}
 {{- end -}}
 
+{{/* The names under which sealwatch serves its pages, besides that of config.externalUrl. */}}
+{{- define "sealwatch.allowedHosts" -}}
+{{- $service := include "sealwatch.serviceHost" . -}}
+{{- $names := list $service (print $service ".cluster.local") -}}
+{{- concat $names ((.Values.ingress).hosts | default list) ((.Values.httpRoute).hostnames | default list) | uniq | join "," -}}
+{{- end -}}
+
 {{/* Without a host, an Ingress or an HTTPRoute would publish the pages under every name that its proxy has. */}}
 {{- define "sealwatch.externalHost" -}}
 {{- $url := required "set config.externalUrl to the address at which people reach sealwatch, or name the hosts in ingress.hosts or httpRoute.hostnames" .Values.config.externalUrl -}}

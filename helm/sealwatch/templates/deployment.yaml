@@ -91,6 +91,7 @@ spec:
           env:
             # For `sealwatch` subcommands in a terminal in the pod.
             - { name: SEALWATCH_CONFIG, value: /etc/sealwatch/config/config.yaml }
+            - { name: SEALWATCH_ALLOWED_HOSTS, value: {{ include "sealwatch.allowedHosts" . | quote }} }
             {{- if eq $probePort "health" }}
             # The kubelet has no client certificate, and the chart cannot see whether the port speaks TLS: the probes get a port of their own.
             - { name: SEALWATCH_HEALTH_LISTEN, value: ":9411" }

@@ -80,7 +80,13 @@ function summaryOf(view: ClusterStatusView): ClusterStatusView {
     problems,
     next: publicAction({ ...view, problems }),
     upgrade: view.upgrade && "Upgrade in progress.",
-    inCharge: view.inCharge && { ...view.inCharge, leader: "", task: "", says: "An open run is in charge of it." },
+    inCharge: view.inCharge && {
+      ...view.inCharge,
+      run: "",
+      leader: "",
+      task: "",
+      says: "An open run is in charge of it.",
+    },
     firingNames: [],
     notChecked: "",
     gaps: view.unknown.length === 0 ? undefined : "Some problems could not be checked.",
@@ -89,7 +95,7 @@ function summaryOf(view: ClusterStatusView): ClusterStatusView {
   };
 }
 
-/** The next action without commands, people and a run's progress. Undefined unless its problem is shown. */
+/** The next action without commands, people and a run's id. Undefined unless its problem is shown. */
 function publicAction(view: ClusterStatusView): NextAction | undefined {
   const { next, problems } = view;
   const first = leadProblem(view);
@@ -97,7 +103,7 @@ function publicAction(view: ClusterStatusView): NextAction | undefined {
   const { step, run, runbook } = next;
   const title = run === null ? next.title : "Follow the open run.";
   const advice = problems.find(({ name }) => name === next.problem)?.helps ?? (title ? "" : "Sign in to see it.");
-  return { ...adviceAction(view, first), step, title, advice, run, runbook };
+  return { ...adviceAction(view, first), step, title, advice, run: run === null ? null : "", runbook };
 }
 
 export function actionText({ title, advice, where, command, warning }: NextAction): Html {

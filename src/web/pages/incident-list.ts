@@ -10,13 +10,6 @@ export function incidentPath({ id }: Incident): string {
   return `/incidents/${encodeURIComponent(id)}`;
 }
 
-/**
- * A visitor who may not read gets a generic title, because the real title may name a version, an address or an error.
- */
-export function incidentTitle({ title, cluster, alerts }: Incident, { mayRead }: Reader): Html {
-  return logText(mayRead ? title : `${alerts.find(({ isRelated }) => isRelated)?.name ?? "Incident"} on ${cluster}`);
-}
-
 const STATES = {
   open: ["bad", "Open"],
   monitoring: ["warn", "Monitoring"],
@@ -79,7 +72,7 @@ function incidentList(incidents: readonly Incident[], reader: Reader): Html {
 
 function incidentRow(incident: Incident, reader: Reader): Html {
   const { worst, cluster, startedAt, cause } = incident;
-  return html`<li><a class="name" href="${incidentPath(incident)}">${incidentTitle(incident, reader)}</a>${incidentChip(incident)}
+  return html`<li><a class="name" href="${incidentPath(incident)}">${logText(incident.title)}</a>${incidentChip(incident)}
     <p class="soft">${worst !== "Healthy" && html`<span class="value icon ${CONDITION_TONES[worst]}">${worst}</span> · `}${cluster} · ${dateTag(startedAt)} · <b class="whole">${incidentDuration(incident, reader)}</b></p>
     ${cause !== undefined && html`<p class="soft">${logText(cause)}</p>`}</li>`;
 }

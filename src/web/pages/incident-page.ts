@@ -11,7 +11,7 @@ import { clusterLink } from "./cluster-list.ts";
 import { conditionChip } from "./condition.ts";
 import { incidentCard } from "./incident-card.ts";
 import { courseSection } from "./incident-lanes.ts";
-import { causeText, incidentChip, incidentDuration, incidentPath, incidentTitle } from "./incident-list.ts";
+import { causeText, incidentChip, incidentDuration, incidentPath } from "./incident-list.ts";
 import { mayAddNote, notesSection, type RefusedNote } from "./incident-notes.ts";
 import { shownEntries, timelineSection } from "./incident-timeline.ts";
 import { runSection } from "./run-list.ts";
@@ -33,18 +33,17 @@ const CAVEATS: Partial<Record<IncidentDetails["state"], string>> = {
 /** What to do now, then what happened and why, then what people wrote and did. */
 export function incidentPage({ incident, view, runs, refused }: IncidentContent, reader: Reader): Page {
   const { state, cluster } = incident;
-  const { mayRead } = reader;
   const loaded = runs.ok ? runs.value : undefined;
   const open = loaded?.filter(({ run }) => run.status === "open");
-  const entries = shownEntries(incident, reader);
+  const entries = shownEntries(incident);
   const body = html`${refused && html`<p class="banner bad" role="alert">The note was not added: ${refused.why}</p>`}
     <p class="eyebrow soft">${incidentChip(incident)} Incident of ${dateTag(incident.startedAt)}</p>
-    <h1>${incidentTitle(incident, reader)}</h1>${state in CAVEATS && html`<p class="soft">${CAVEATS[state]}</p>`}
+    <h1>${logText(incident.title)}</h1>${state in CAVEATS && html`<p class="soft">${CAVEATS[state]}</p>`}
     ${view && incidentCard({ view, incident: undefined, runs: open }, reader, html`Now, ${clockTag(view.at, view.at)}`)}
     ${summary(isQuotedNow(incident, view) ? { ...incident, cause: undefined } : incident, loaded ?? [], reader)}
     ${courseSection(incident, entries, state === "open")}
-    <div class="columns"><div>${mayRead && notesSection(incident, reader, refused)}${timelineSection(incident, entries)}</div>
-      <div>${runSection("Runs", runs, reader)}${mayRead && problemSection(incident)}${alertSection(incident)}${mayRead && statusSection(incident, reader)}</div></div>`;
+    <div class="columns"><div>${notesSection(incident, reader, refused)}${timelineSection(incident, entries)}</div>
+      <div>${runSection("Runs", runs, reader)}${problemSection(incident)}${alertSection(incident)}${statusSection(incident, reader)}</div></div>`;
   const isLive = state === "open" || state === "monitoring";
   return {
     title: `${state}: Incident on ${cluster}`,
@@ -68,11 +67,11 @@ function summary(incident: IncidentDetails, runs: readonly LoadedRun[], reader: 
     "Worst state": html`${conditionChip(worst)}${outages.length > 0 && html` <span class="whole">${formatTotal(outages, reader.now)}</span>`}`,
     Duration: incidentDuration(incident, reader),
     Ended: endedAt === undefined ? "" : dateTag(endedAt),
-    People: reader.mayRead ? [...people].join(", ") : "",
+    People: [...people].join(", "),
   };
   const buttons = html`<p class="end">${mayAddNote(reader) && html`<a class="button" href="#note-text">Add a note</a>`}<a class="button" href="${incidentPath(incident)}/postmortem.md">Draft the post-mortem</a></p>`;
   return html`<section class="summary"><dl class="facts">${Object.entries(facts).map(([label, value]) => value !== "" && html`<div><dt class="label">${label}</dt><dd>${value}</dd></div>`)}</dl>
-    ${incident.cause !== undefined && html`<div class="cause"><h2 class="label">Cause, from the logs</h2>${causeText(incident)}</div>`}${reader.mayRead && buttons}</section>`;
+    ${incident.cause !== undefined && html`<div class="cause"><h2 class="label">Cause, from the logs</h2>${causeText(incident)}</div>`}${buttons}</section>`;
 }
 
 function peopleOf({ run }: LoadedRun): readonly string[] {

@@ -2,7 +2,7 @@ import type { IncidentDetails, TimelineEntry } from "../../incidents/incident.ts
 import { html, type Html } from "../../lib/html.ts";
 import { CONDITION_TONES } from "./condition.ts";
 import { dayOf, type Mark } from "./lanes.ts";
-import { logText, type Reader } from "./text.ts";
+import { logText } from "./text.ts";
 
 /** `id` is the HTML id of the entry's row. */
 export type ShownEntry = TimelineEntry & { readonly id: string };
@@ -21,17 +21,10 @@ const KINDS: Readonly<Record<TimelineEntry["kind"], string>> = {
   note: "Note",
 };
 
-/**
- * The kinds of entry that a visitor who may not read sees. Other kinds may name people, reasons, versions or addresses.
- */
-const SUMMARY_KINDS: ReadonlySet<TimelineEntry["kind"]> = new Set(["condition", "restart", "leader"]);
-
 const CHANGES: ReadonlySet<TimelineEntry["kind"]> = new Set(["restart", "leader", "version", "write"]);
 
-export function shownEntries({ timeline }: IncidentDetails, { mayRead }: Reader): readonly ShownEntry[] {
-  return timeline
-    .filter(({ kind }) => mayRead || SUMMARY_KINDS.has(kind))
-    .map((entry, index) => ({ ...entry, id: `entry-${index + 1}` }));
+export function shownEntries({ timeline }: IncidentDetails): readonly ShownEntry[] {
+  return timeline.map((entry, index) => ({ ...entry, id: `entry-${index + 1}` }));
 }
 
 /** The same shape stands for an entry in the lanes and in the timeline. */

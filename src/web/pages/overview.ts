@@ -18,7 +18,8 @@ type Overview = RunbookSearch & {
   readonly clusters: readonly ListedCluster[];
   /** Undefined if Alertmanager does not notify sealwatch. */
   readonly alerts: StoreReadResult<readonly FiringAlert[]> | undefined;
-  readonly open: StoreReadResult<readonly LoadedRun[]>;
+  /** Runs and incidents are undefined if the visitor may not see them. */
+  readonly open: StoreReadResult<readonly LoadedRun[]> | undefined;
   readonly incidents: StoreReadResult<readonly Incident[]> | undefined;
   readonly leftOut: readonly SkippedConfigPart[];
   readonly refusedReload?: RefusedReload | undefined;
@@ -48,7 +49,7 @@ export function overviewPage(content: Overview, reader: Reader): Page {
       hasIncidentCard: cards.some(({ view }) => view === each.view && view.condition !== "Healthy"),
       isExpanded: cluster !== undefined,
     });
-  const summaries = html`<div class="columns"><div>${incidents && recentIncidents(incidents, cluster, reader)}</div>
+  const summaries = html`<div class="columns">${incidents && html`<div>${recentIncidents(incidents, cluster, reader)}</div>`}
     <div>${alertSection(alerts, reader)}${runbookSearch(content, reader)}</div></div>`;
   const body = html`${headline([...views, ...unwatched], alerts?.ok ? alerts.value : [], reader.now)}
     ${cards.map((each) => incidentCard(each, reader))}
@@ -73,10 +74,11 @@ function incidentCardOf(
   const isOnIt = ({ run }: LoadedRun): boolean =>
     run.id === next?.run ||
     (incident?.runs.some(({ id }) => id === run.id) ?? (run.cluster === cluster && !run.dryRun));
-  return { view, incident, runs: open.ok ? open.value.filter(isOnIt) : undefined };
+  return { view, incident, runs: open?.ok ? open.value.filter(isOnIt) : undefined };
 }
 
 function otherRuns(open: Overview["open"], cards: readonly IncidentCard[], reader: Reader): Html | false {
+  if (open === undefined) return false;
   if (!open.ok) return runSection("Open runs", open, reader);
   const value = open.value.filter((run) => !cards.some(({ runs }) => runs?.includes(run)));
   return (

@@ -18,13 +18,13 @@ export function runList(runs: readonly LoadedRun[], reader: Reader): Html {
   return html`<ul class="rows">${runs.map((loaded) => runRow(loaded, reader))}</ul>`;
 }
 
-function runRow({ run }: LoadedRun, { now, mayRead }: Reader): Html {
+function runRow({ run }: LoadedRun, { now }: Reader): Html {
   const view = viewRun(run);
   const standing = html`<div class="soft">${inline(formatRunText(run, stateSentence(run), view.currentStep))}${view.nextActor !== undefined && html` · next: <b>${view.nextActor}</b>`}</div>`;
   return html`<li>
     <div class="row">${runChip(shownState(run))}${run.dryRun && html`<span class="chip idle">dry run</span>`}${run.drill && html`<span class="chip idle">drill</span>`}<a class="grow" href="/runs/${encodeURIComponent(run.id)}">${view.title}</a>
-      <span class="soft">${mayRead ? runTarget(run) : run.cluster} · ${run.id} · started ${formatRelativeTime(run.startedAt, now)}${mayRead && ` by ${run.startedBy.name}`}</span></div>
-    ${mayRead && standing}
+      <span class="soft">${runTarget(run)} · ${run.id} · started ${formatRelativeTime(run.startedAt, now)} by ${run.startedBy.name}</span></div>
+    ${standing}
   </li>`;
 }
 

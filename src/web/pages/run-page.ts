@@ -1,5 +1,4 @@
 import type { Vital } from "../../exporter/vitals.ts";
-import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import type { Shortage } from "../../runs/engine/approver-shortage.ts";
@@ -10,14 +9,14 @@ import { isWarning, type AnyRun } from "../../runs/screen/remarks.ts";
 import { bannersOf, screenOf, type Screen } from "../../runs/screen/screen.ts";
 import { catchUpPanel, type CatchUpContext } from "./catch-up.ts";
 import { chartsPanel, selectCharts } from "./run-charts.ts";
-import { runChip, runTarget } from "./run-list.ts";
+import { runTarget } from "./run-list.ts";
 import { nodesPanel } from "./run-nodes.ts";
 import { progressPanel } from "./run-progress.ts";
 import { offerLinks, outcomePanel, remarkList, runState, situationBlock, workPanel } from "./run-screen.ts";
 import { teamPanel } from "./run-team.ts";
 import { tracePanels } from "./run-trace.ts";
 import { waitPanels, type FormatStepText } from "./run-waits.ts";
-import { inline, formatRelativeTime } from "./text.ts";
+import { inline } from "./text.ts";
 import { assignWarning, shortageBanner } from "./too-few-approvers.ts";
 
 type RunPageContext = CatchUpContext & {
@@ -79,16 +78,6 @@ function refusalNotice({ id }: AnyRun, context: RunPageContext): Html | undefine
 
 function incidentLink({ id, dryRun, drill }: AnyRun): Html | false {
   return !dryRun && !drill && html` · <a href="/incidents/${encodeURIComponent(id)}">Incident</a>`;
-}
-
-/** For a visitor without a role: nothing that a person, a node or a program wrote. */
-export function briefRunPage(loaded: LoadedRun, now: Timestamp): Page {
-  const { run } = loaded;
-  const [title, state] = [run.runbook.title, shownState(run)];
-  const body = html`<h1>${title}</h1>
-    <p>${runChip(state)} on cluster ${run.cluster}, started ${formatRelativeTime(run.startedAt, now)}</p>
-    <p><a href="/runbooks/${encodeURIComponent(run.runbook.id)}?${new URLSearchParams({ cluster: run.cluster }).toString()}">The runbook, and the cluster now</a></p>`;
-  return { title: `${state}: ${title}`, body, ...liveness(loaded) };
 }
 
 function liveness({ run, version }: LoadedRun): Pick<Page, "live"> {

@@ -22,9 +22,10 @@ type RunbookContent = {
   /** The link has no values, so the reader has come to read the runbook, and not from an alert. */
   readonly isBrowsed: boolean;
   readonly clusters: readonly ClusterPanelData[];
-  /** The runs of this runbook. */
-  readonly open: StoreReadResult<readonly LoadedRun[]>;
-  readonly past: StoreReadResult<readonly LoadedRun[]>;
+  readonly hasSignIn: boolean;
+  /** The runs of this runbook; undefined if the visitor may not see them. */
+  readonly open: StoreReadResult<readonly LoadedRun[]> | undefined;
+  readonly past: StoreReadResult<readonly LoadedRun[]> | undefined;
 };
 
 /**
@@ -32,7 +33,7 @@ type RunbookContent = {
  * browses, while no advice applies, sees the whole procedure instead.
  */
 export function runbookPage(content: RunbookContent, reader: Reader): Page {
-  const { start, flow, procedure, isBrowsed, clusters, open, past } = content;
+  const { start, procedure, isBrowsed, clusters } = content;
   const {
     entry: { runbook },
     prepared,
@@ -48,24 +49,26 @@ export function runbookPage(content: RunbookContent, reader: Reader): Page {
     ${refusal !== undefined && html`<p class="banner bad" role="alert">Nothing was started: ${refusal}.</p>`}
     ${brief.state}
     ${openLine(start, reader)}
-    ${isOpen ? html`${startSection(start)}${article}` : startAndProcedure({ start, flow, clusters }, brief, reader)}
+    ${isOpen ? html`${startSection(start)}${article}` : startAndProcedure(content, brief, reader)}
     ${!isOpen && fold("Meaning, impact and escalation", about(runbook, sections))}
     ${fold("Nodes and all problems", html`${clusters.map((shown) => html`<section><h2>Cluster ${shown.view.cluster} now</h2>${clusterPanel(shown, reader, marked)}</section>`)}`)}
-    ${fold("Runs", html`${runSection("Open runs", open, reader)}${runSection("Past runs", past, reader)}`)}
+    ${runsFold(content, reader)}
     ${!isOpen && reader.mayRead && fold("The whole procedure", article)}`;
   return { title: runbook.title, body, ...(refusal !== undefined && { status: 409 }) };
 }
 
 /** Beside a run in charge of the cluster, Start is folded away and the usual procedure is left out. */
 function startAndProcedure(
-  { start, flow, clusters }: Pick<RunbookContent, "start" | "flow" | "clusters">,
+  { start, flow, clusters, hasSignIn }: RunbookContent,
   { next, forbidden, isReplaced }: Brief,
   { mayRead }: Reader,
 ): Html {
   if (isReplaced === true)
     return start.refusal === undefined ? fold("Start this runbook anyway", startSection(start)) : startSection(start);
   const setup = clusters.length === 1 ? clusters[0]?.view.setup : undefined;
-  const byHand = mayRead && shortProcedure(start, flow, forbidden, setup);
+  // A visitor who has no way to sign in still needs the procedure, and gets it without the nodes' addresses.
+  const shown = mayRead ? start : { ...start, prepared: { ...start.prepared, cluster: undefined } };
+  const byHand = (mayRead || !hasSignIn) && shortProcedure(shown, flow, forbidden, setup);
   return html`${startSection(start)}
     ${next === undefined ? gist(start.entry.runbook.meaning) : isLong(next) && actionText(next)}
     ${byHand && next?.problem === null ? fold("The usual procedure", byHand) : byHand}`;
@@ -86,9 +89,14 @@ function fold(summary: string, content: Html): Html {
   return html`<details class="choice"><summary>${summary}</summary>${content}</details>`;
 }
 
-function openLine({ open, actor }: Start, { mayRead, now }: Reader): Html | undefined {
+function runsFold({ open, past }: RunbookContent, reader: Reader): Html | undefined {
+  if (open === undefined || past === undefined) return undefined;
+  return fold("Runs", html`${runSection("Open runs", open, reader)}${runSection("Past runs", past, reader)}`);
+}
+
+function openLine({ open, actor }: Start, { now }: Reader): Html | undefined {
   if (open === undefined) return undefined;
-  return html`<p class="banner warn"><a href="/runs/${encodeURIComponent(open.id)}">${mayRead ? describeOpenRun(open, now) : `Already open on ${open.cluster}`}</a></p>
+  return html`<p class="banner warn"><a href="/runs/${encodeURIComponent(open.id)}">${describeOpenRun(open, now)}</a></p>
     ${covers(actor?.role, "responder") && joinForm(open.id)}`;
 }
 

@@ -37,7 +37,7 @@ export async function runsPage(
       new Date(startedAt).toISOString(),
       drill ? "drill" : "",
     ];
-    const text = [...facts, reader.mayRead ? startedBy : ""].join(" ").toLowerCase();
+    const text = [...facts, startedBy].join(" ").toLowerCase();
     return wanted.every((word) => text.includes(word));
   });
   const rows = await Promise.all(
@@ -55,12 +55,11 @@ export async function runsPage(
   return { title: "Runs", body };
 }
 
-function row({ id, summary }: ListedRun, loaded: LoadedRun | undefined, title: string, { now, mayRead }: Reader): Html {
+function row({ id, summary }: ListedRun, loaded: LoadedRun | undefined, title: string, { now }: Reader): Html {
   const { state, drill, cluster, startedAt, startedBy, finishedAt } = summary;
-  const target = [
-    cluster,
-    ...(loaded !== undefined && mayRead ? targetNodes(loaded.run).map((node) => redact(node)) : []),
-  ].join(" · ");
+  const target = [cluster, ...(loaded === undefined ? [] : targetNodes(loaded.run).map((node) => redact(node)))].join(
+    " · ",
+  );
   return html`<li><a class="name" href="/runs/${encodeURIComponent(id)}">${title}</a><span>${drill && html`<span class="chip idle">drill</span> `}${runChip(loaded === undefined ? state : shownState(loaded.run))}</span>
-    <p class="soft">${target} · <b class="whole">${briefDuration((finishedAt ?? now) - startedAt)}${finishedAt === undefined && " so far"}</b> · ${timeTag(startedAt)}${mayRead && ` by ${startedBy}`} · ${id}</p></li>`;
+    <p class="soft">${target} · <b class="whole">${briefDuration((finishedAt ?? now) - startedAt)}${finishedAt === undefined && " so far"}</b> · ${timeTag(startedAt)} by ${startedBy} · ${id}</p></li>`;
 }

@@ -19,16 +19,21 @@ export function showOverview(web: Web): RequestHandler<{ readonly cluster?: stri
         response,
         notFoundPage({ kind: "cluster", name: cluster, known: web.clusters().map(({ name }) => name) }),
       );
+    const reader = readerOf(web, response);
     const filter = cluster === undefined ? {} : { cluster };
     const [clusters, histories, alerts, open, incidents] = await Promise.all([
       readClusters(web, response, wanted),
       readHistories(web, response, wanted),
       readAlerts &&
         readStore(web, response, async () => (await readAlerts()).filter((alert) => isShown(alert.cluster))),
-      readStore(web, response, async () =>
-        (await runs.list({ ...filter, open: true, limit: MAX_RUNS })).map(redactRun),
-      ),
-      source && readStore(web, response, async () => await source.list({ ...filter, withLogs: maySeeLogs(response) })),
+      reader.mayRead
+        ? readStore(web, response, async () =>
+            (await runs.list({ ...filter, open: true, limit: MAX_RUNS })).map(redactRun),
+          )
+        : undefined,
+      reader.mayRead && source
+        ? readStore(web, response, async () => await source.list({ ...filter, withLogs: maySeeLogs(response) }))
+        : undefined,
     ]);
     const content = {
       cluster,
@@ -43,7 +48,7 @@ export function showOverview(web: Web): RequestHandler<{ readonly cluster?: stri
       refusedReload: web.refusedReload?.(),
       errors: web.errors?.() ?? [],
     };
-    sendPage(response, overviewPage(content, readerOf(web, response)));
+    sendPage(response, overviewPage(content, reader));
   };
 }
 

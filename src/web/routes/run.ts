@@ -9,7 +9,7 @@ import { hasSituation } from "../../runs/screen/situation.ts";
 import { redirect, sendPage, signInUrl } from "../page.ts";
 import { notFoundPage } from "../pages/error-pages.ts";
 import type { Refusal, Team } from "../pages/run-forms.ts";
-import { briefRunPage, runbookTextPage, runPage } from "../pages/run-page.ts";
+import { runbookTextPage, runPage } from "../pages/run-page.ts";
 import { runsPage, SEARCHED_RUNS } from "../pages/runs-page.ts";
 import { readRequest } from "../requests.ts";
 import { redactTexts, runAsJson, redactRun } from "../redact-run.ts";
@@ -36,7 +36,7 @@ export function showRuns(web: Web): RequestHandler {
 
 export function showRun(web: Web): RequestHandler<Params> {
   return async ({ params: { id }, query }, response) => {
-    const loaded = "runbook" in query && visitorOf(response).mayRead ? await web.runs.get(id) : undefined;
+    const loaded = "runbook" in query ? await web.runs.get(id) : undefined;
     if (loaded !== undefined) return sendPage(response, runbookTextPage(redactRun(loaded).run));
     await sendRun(web, response, { id, wasOpen: "open-already" in query, showsCatchUp: "catch-up" in query });
   };
@@ -54,10 +54,8 @@ async function sendRun(web: Web, response: Response, { id, ...notices }: RunPage
     const latest = await web.runs.summaries({ limit: MAX_RUNS });
     return sendPage(response, notFoundPage({ kind: "run", name: id, known: latest.map((run) => run.id) }));
   }
-  const { mayRead, person, signIn } = visitorOf(response);
+  const { person, signIn } = visitorOf(response);
   const now = web.clock.now();
-  if (!mayRead)
-    return sendPage(response, { ...briefRunPage(redactRun(loaded), now), ...(notices.refusal && { status: 403 }) });
   const { run } = loaded;
   const atGate = run.status === "open" && run.phase.name === "gate";
   const around = {
@@ -141,7 +139,7 @@ export function showRunAsJson(web: Web): RequestHandler<Params> {
   return async ({ params: { id }, query }, response) => {
     const loaded = await web.runs.get(id);
     if (loaded === undefined) response.status(404).json({ error: "cannot show the run: there is no such run" });
-    else response.json("version" in query || !visitorOf(response).mayRead ? briefly(loaded) : runAsJson(loaded));
+    else response.json("version" in query ? briefly(loaded) : runAsJson(loaded));
   };
 }
 
@@ -157,11 +155,12 @@ const EXPORTS = {
 
 export function sendExport({ exportRun }: Web, format: ExportFormat, subject = "run"): RequestHandler<Params> {
   return async ({ params: { id } }, response) => {
-    const refuse = (status: number, why: string): void =>
-      void response.status(status).type("text/plain").send(`cannot export the ${subject}: ${why}\n`);
-    if (!visitorOf(response).mayRead) return refuse(403, "the role viewer is needed; sign in first");
     const text = await exportRun(id, format, { withLogs: maySeeLogs(response) });
-    if (text === undefined) return refuse(404, `there is no such ${subject}`);
+    if (text === undefined)
+      return void response
+        .status(404)
+        .type("text/plain")
+        .send(`cannot export the ${subject}: there is no such ${subject}\n`);
     const { type, ending } = EXPORTS[format];
     response
       .attachment(id + ending)

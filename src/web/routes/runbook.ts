@@ -45,7 +45,9 @@ async function sendRunbook(
   const known = web.clusters();
   const prepared = prepareStart(entry.runbook, given, known);
   const readRuns = async (open: boolean, limit: number) =>
-    await readStore(web, response, async () => (await web.runs.list({ runbook: id, open, limit })).map(redactRun));
+    visitor.mayRead
+      ? await readStore(web, response, async () => (await web.runs.list({ runbook: id, open, limit })).map(redactRun))
+      : undefined;
   const [clusters, open, past] = await Promise.all([
     Promise.all(
       (prepared.cluster === undefined ? known : [prepared.cluster]).map(
@@ -55,6 +57,7 @@ async function sendRunbook(
     readRuns(true, MAX_RUNS),
     readRuns(false, MAX_PAST),
   ]);
+  const work = { runbook: id, cluster: prepared.cluster?.name, inputs: prepared.inputs, drill };
   const start = {
     entry,
     prepared,
@@ -65,22 +68,21 @@ async function sendRunbook(
     slackUrl: web.slackUrl?.(prepared.cluster?.name),
     refusal,
     drill,
-    open: await findOpen(web, { runbook: id, cluster: prepared.cluster?.name, inputs: prepared.inputs, drill }),
+    open: visitor.mayRead ? await findOpen(web, work) : undefined,
   };
   const site = visitor.mayRead ? web.site?.(prepared.cluster?.name) : undefined;
   const flow = flowOf(entry, web.summaries, prepared.inputs, site);
   const setup = clusters.length === 1 ? clusters[0]?.view.setup : undefined;
   const procedure = procedureOf(entry, web.summaries, { inputs: prepared.inputs, setup, site });
-  const content = { start, flow, procedure, isBrowsed: Object.keys(given).length === 0, clusters, open, past };
+  const isBrowsed = Object.keys(given).length === 0;
+  const content = { start, flow, procedure, isBrowsed, hasSignIn: visitor.signIn !== undefined, clusters, open, past };
   sendPage(response, runbookPage(content, { now: web.clock.now(), mayRead: visitor.mayRead }));
 }
 
-/** A visitor who may not read a runbook's steps gets its page, which offers the sign-in. */
 export function showRunbookSteps(web: Web): RequestHandler<Params> {
   return ({ params: { id } }, response) => {
     const entry = web.catalog().get(id);
     if (entry === undefined) sendMissing(web, response, id);
-    else if (!visitorOf(response).mayRead) redirect(response, `/runbooks/${encodeURIComponent(id)}`);
     else sendPage(response, runbookStepsPage(entry.runbook, flowOf(entry, web.summaries, {}, web.site?.(undefined))));
   };
 }

@@ -28,7 +28,8 @@ export function createGuard(access: WebAccess, clock: Clock): RequestHandler {
         request.get("Authorization") !== undefined &&
         isAdmitted() &&
         (await check(users, loginOf(request))) === "right";
-      response.locals["isAnonymous"] = users.size > 0 && !(await isLoggedIn());
+      response.locals["hasPassword"] = users.size > 0 && (await isLoggedIn());
+      response.locals["isAnonymous"] = users.size > 0 && !hasPassword(response);
       response.set(headers);
       next();
       return;
@@ -39,8 +40,9 @@ export function createGuard(access: WebAccess, clock: Clock): RequestHandler {
     }
     response.set(headers);
     // These callers need the Authorization header for their own token, or sign their requests.
-    const isExempt = route?.access === "token";
-    const verdict = users.size === 0 || isExempt ? "right" : await check(users, loginOf(request));
+    const isExempt = users.size === 0 || route?.access === "token";
+    const verdict = isExempt ? "right" : await check(users, loginOf(request));
+    response.locals["hasPassword"] = !isExempt && verdict === "right";
     if (verdict === "right") next();
     else if (verdict === "busy") refuse(response, 429, "too many logins at once");
     else {
@@ -48,6 +50,11 @@ export function createGuard(access: WebAccess, clock: Clock): RequestHandler {
       refuse(response, 401, "user or password is missing or wrong");
     }
   };
+}
+
+/** Whether the request had a right password of `basic_auth_users`. */
+export function hasPassword(response: Response): boolean {
+  return response.locals["hasPassword"] === true;
 }
 
 /** A missing or malformed header gives an empty user and password. */

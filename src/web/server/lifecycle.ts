@@ -14,7 +14,7 @@ export type LifecycleOptions = {
   /** One line for each subsystem; default: none. */
   readonly parts?: (shown: { readonly withReasons: boolean }) => readonly string[];
   /** Whether the caller may read reasons and problems, which name people, hosts and files; default: anyone may. */
-  readonly mayRead?: (request: Request) => Promise<boolean>;
+  readonly mayRead?: (request: Request, response: Response) => Promise<boolean>;
   /** Reloads everything and returns one line for each problem. A part with a problem stays as it was. */
   readonly reload: () => Promise<readonly string[]>;
 };
@@ -32,7 +32,7 @@ function createHealthRouter({ ready, parts = () => [], mayRead }: Omit<Lifecycle
   router.get("/-/ready", async (request, response) => {
     const readiness = ready();
     const first = readiness.ready ? "ready" : `not ready: ${readiness.why}`;
-    const withReasons = (await mayRead?.(request).catch(() => false)) ?? true;
+    const withReasons = (await mayRead?.(request, response).catch(() => false)) ?? true;
     const more =
       response.locals["isAnonymous"] === true ? ["log in to see the state of each part"] : parts({ withReasons });
     sendText(response, readiness.ready ? 200 : 503, `${[first, ...more].join("\n")}\n`);
@@ -53,7 +53,9 @@ function reloadWith({ reload, mayRead }: LifecycleOptions): RequestHandler {
     const problems = await reload();
     if (problems.length === 0) return sendText(response, 200, "reloaded\n");
     const shown =
-      ((await mayRead?.(request)) ?? true) ? problems : ["sealwatch's log and `sealwatch config check` say why"];
+      ((await mayRead?.(request, response)) ?? true)
+        ? problems
+        : ["sealwatch's log and `sealwatch config check` say why"];
     sendText(response, 500, `not everything was reloaded; the last good set stays:\n${shown.join("\n")}\n`);
   };
 }

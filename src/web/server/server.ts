@@ -9,8 +9,9 @@ import type { Clock } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import { silentLogger, type Logger } from "../../lib/logger.ts";
 import { findSecret } from "../../lib/secret.ts";
-import { createGuard, type WebAccess } from "./guard.ts";
+import { createGuard, hasPassword, type WebAccess } from "./guard.ts";
 import { parseListen } from "./listen.ts";
+import { hasProxyInFront, isFromLoopback } from "./loopback.ts";
 import { createWebServer } from "./node-server.ts";
 import { findRoute } from "./routes.ts";
 
@@ -66,10 +67,20 @@ function createApp({ routers, externalUrl, web, logger = silentLogger }: HttpOpt
   // Before the guard, which MUST see the same path as the routers.
   app.use(serveBelowPath(externalUrl));
   if (web !== undefined) app.use(createGuard(web.access, web.clock));
+  app.use((request, response, next) => {
+    const isLocal = isFromLoopback(request) && !hasProxyInFront(request, externalUrl);
+    response.locals["isTrusted"] = isLocal || hasPassword(response);
+    next();
+  });
   for (const router of routers) app.use(router);
-  app.use(handleNotFound);
+  app.use(sendNotFound);
   app.use(createErrorHandler(logger));
   return app;
+}
+
+/** Whether the caller may read runs where there is no sign-in: with a password, or certainly from this host. */
+export function isTrusted(response: Response): boolean {
+  return response.locals["isTrusted"] === true;
 }
 
 /**
@@ -115,9 +126,9 @@ function serveBelowPath(externalUrl: string | undefined): RequestHandler {
   };
 }
 
-const handleNotFound: RequestHandler = (request, response) => {
+export function sendNotFound(request: Request, response: Response): void {
   sendError(request, response, 404, `cannot ${request.method} ${redactedPath(request)}: there is no such page`);
-};
+}
 
 /** A client error keeps its status. Any other error is logged, and the response only points to the log. */
 function createErrorHandler(logger: Logger): ErrorRequestHandler {
@@ -153,7 +164,7 @@ function redactedPath({ path }: Request): string {
   return parts.some((part) => findSecret(part) !== undefined) ? "this path" : path;
 }
 
-function sendError(request: Request, response: Response, status: number, error: string): void {
+export function sendError(request: Request, response: Response, status: number, error: string): void {
   response.status(status);
   if (request.accepts(["text", "json"]) === "json") response.json({ error });
   else response.type("text").send(`${error}\n`);

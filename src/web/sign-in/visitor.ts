@@ -4,6 +4,7 @@ import { FailureError } from "../../lib/failure.ts";
 import { Secret } from "../../lib/secret.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import type { Session } from "../../people/identity/sessions.ts";
+import { isTrusted } from "../server/server.ts";
 import type { SignIn } from "./sign-in.ts";
 
 /** The person who requests a page. */
@@ -13,14 +14,13 @@ export type Visitor = {
   readonly person: { readonly actor: Actor; readonly session: Session } | undefined;
   /** Why the cookie or the header that came with the request was not accepted. */
   readonly why: string | undefined;
-  /** If false, the pages show only a summary. */
+  /** If false, the visitor gets only the summary pages, without runs, incidents and names. */
   readonly mayRead: boolean;
 };
 
-const WITHOUT_SIGN_IN: Visitor = { signIn: undefined, person: undefined, why: undefined, mayRead: true };
-
 export function visitorOf(response: Response): Visitor {
-  return (response.locals as { readonly visitor?: Visitor }).visitor ?? WITHOUT_SIGN_IN;
+  const { visitor } = response.locals as { readonly visitor?: Visitor };
+  return visitor ?? { signIn: undefined, person: undefined, why: undefined, mayRead: isTrusted(response) };
 }
 
 /** A visitor whose sign-in is not valid is anonymous, and is told why. */
@@ -31,11 +31,9 @@ export function identifyVisitor(signIn: SignIn): RequestHandler {
   };
 }
 
-/** For the endpoints that both browsers and scripts call: the token of `sealwatch login` counts too. */
-export async function mayReadDetails(signIn: SignIn, request: Request): Promise<boolean> {
-  if ((await visitorWith(signIn, sessionOf(signIn, request))).mayRead) return true;
-  const token = bearerOf(request);
-  return token !== undefined && (await visitorWith(signIn, signIn.sessions.read("terminal", token))).mayRead;
+/** The person whose cookie, or whose proxy's header, came with the request. */
+export async function signedInActor(signIn: SignIn, request: Request): Promise<Actor | undefined> {
+  return (await visitorWith(signIn, sessionOf(signIn, request))).person?.actor;
 }
 
 async function visitorWith(signIn: SignIn, reading: Promise<Session | undefined>): Promise<Visitor> {

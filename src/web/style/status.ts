@@ -11,7 +11,7 @@ export const STATUS_STYLE = `
 .head>*{margin:0}.head>.end{margin-left:auto;font-size:.875rem}.head h2 a,.name{color:var(--ink);font-weight:600}
 .head a,.name{text-decoration:none}
 .split{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(100%,24rem),1fr));gap:1rem 2rem;align-items:start}
-.columns{display:grid;grid-template-columns:minmax(0,3fr) minmax(0,2fr);gap:0 1rem;align-items:start}.columns section{margin-top:0}
+.columns{display:grid;grid-template-columns:minmax(0,3fr) minmax(0,2fr);gap:0 1rem;align-items:start}.columns section{margin-top:0}.columns>:only-child{grid-column:1/-1}
 .incident{border-color:var(--bar)}
 .incident>.head{margin:calc(-1*var(--pad)) calc(-1*var(--pad)) 1rem;padding:.6rem var(--pad);background:var(--tint);border-radius:.7rem .7rem 0 0}
 .incident>.head .chip{padding:0;font-size:inherit}

@@ -549,7 +549,7 @@ describeWith(["helm"], "the chart under the real helm", () => {
       expect(await notes(...guarded, "--set", "serviceMonitor.scheme=https")).not.toContain("WARNING");
     });
 
-    it("say how to prepare Vault, and warn of open pages and of a Role that no policy limits", async () => {
+    it("say how to prepare Vault, and to publish runs, and warn of a Role that no policy limits", async () => {
       const kubernetes = { namespace: "vault", statefulSet: "vault" };
       const clusters = [cluster({ kubernetes, operator: { auth: { method: "kubernetes", role: "r" } } })];
       const set = "serviceAccount.tokenAudience=vault,rbac.extraSteps={kubernetes.pause-rollout}";
@@ -560,7 +560,7 @@ describeWith(["helm"], "the chart under the real helm", () => {
       expect(text).toContain(
         "-- sealwatch policy kubernetes-auth --cluster prod --service-account default/watcher --audience 'vault'",
       );
-      expect(text).toContain("WARNING: ingress publishes pages that have no login of their own");
+      expect(text).toContain("set config.signIn");
       expect(text).toContain("WARNING: no admission policy limits");
     });
 

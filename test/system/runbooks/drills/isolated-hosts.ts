@@ -1,10 +1,17 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { runLine, type Account } from "../../acceptance/quick-start-shell.ts";
+import { runLine, startLine, type Account, type RunningCommand } from "../../acceptance/quick-start-shell.ts";
 
 export type Shell = (line: string) => Promise<string>;
-type Hosts = AsyncDisposable & Readonly<Record<"node" | "admin" | "client", Shell>>;
+export type Hosts = AsyncDisposable &
+  Readonly<Record<"node" | "admin" | "client", Shell>> & {
+    /** Starts a line on `node` without waiting for its end. */
+    readonly startOnNode: (line: string) => RunningCommand;
+  };
+
+/** Where `client` reaches `node`. */
+export const NODE_ADDRESS = "192.0.2.9";
 
 export const ADMIN_ADDRESSES = "192.0.2.6 2001:db8:1::2";
 
@@ -48,18 +55,19 @@ export async function startIsolatedHosts(ports: readonly string[], account: Acco
   const held = stack.move();
   return {
     node,
+    startOnNode: (line) => startLine(...inside(server, line, account)),
     admin: shellOf(admin, account),
     client: shellOf(client, account),
     [Symbol.asyncDispose]: async () => await held.disposeAsync(),
   };
 }
 
-function shellOf({ pid }: ChildProcess, account: Account): Shell {
-  return async (line) =>
-    await runLine(`nsenter --target ${pid} --net --mount bash -c "$LINE"`, {
-      ...account,
-      env: { ...account.env, LINE: line },
-    });
+function shellOf(host: ChildProcess, account: Account): Shell {
+  return async (line) => await runLine(...inside(host, line, account));
+}
+
+function inside({ pid }: ChildProcess, line: string, account: Account): [string, Account] {
+  return [`nsenter --target ${pid} --net --mount bash -c "$LINE"`, { ...account, env: { ...account.env, LINE: line } }];
 }
 
 function relay(port: number, socket: Socket): void {
