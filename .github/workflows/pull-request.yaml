@@ -18,7 +18,7 @@ jobs:
       # The tests mount small disks, and make namespaces for restored servers.
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
           # The package is also installed from a clone of this checkout.
@@ -26,7 +26,7 @@ jobs:
       - uses: ./.github/actions/prepare
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs
           path: .cache/ci

@@ -8,6 +8,6 @@ runs:
         apt-get update -qq
         apt-get install -y -qq --no-install-recommends python3-pip
         git config --system --add safe.directory '*'
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
