@@ -1,5 +1,10 @@
 import { z } from "zod";
 
+/** Slack leaves a field out or sends it as null, depending on where the person acted. */
+function optional<T>(schema: z.ZodType<T>) {
+  return schema.nullish().transform((value) => value ?? undefined).optional();
+}
+
 const User = z.object({ id: z.string() });
 
 export const CommandBody = z.object({
@@ -23,7 +28,7 @@ const FormState = z.object({ values: z.record(z.string(), z.record(z.string(), I
 
 const OpenForm = z.object({
   id: z.string(),
-  hash: z.string(),
+  hash: z.string().default(""),
   callback_id: z.string().default(""),
   private_metadata: z.string().default(""),
   state: FormState.default({ values: {} }),
@@ -35,13 +40,13 @@ const OpenForm = z.object({
 export const ClickBody = z.object({
   user: User,
   trigger_id: z.string(),
-  response_url: z.string().optional(),
-  channel: z.object({ id: z.string() }).optional(),
-  message: z.object({ ts: z.string(), thread_ts: z.string().optional(), subtype: z.string().optional() }).optional(),
+  response_url: optional(z.string()),
+  channel: optional(z.object({ id: z.string() })),
+  message: optional(z.object({ ts: z.string(), thread_ts: optional(z.string()), subtype: optional(z.string()) })),
   /** Present also for an ephemeral message, which comes without `message`. */
-  container: z.object({ thread_ts: z.string().optional() }).optional(),
+  container: optional(z.object({ thread_ts: optional(z.string()) })),
   /** The form in which it was pressed or chosen. */
-  view: OpenForm.optional(),
+  view: optional(OpenForm),
   actions: z
     .array(
       z.object({ action_id: z.string(), value: z.string().default(""), selected_option: SelectedOption.nullish() }),
@@ -68,7 +73,7 @@ export const SubmitBody = z.object({
     callback_id: z.string(),
     private_metadata: z.string().default(""),
     blocks: z.array(z.object({ type: z.string(), block_id: z.string().optional() })).default([]),
-    state: FormState,
+    state: FormState.default({ values: {} }),
   }),
 });
 

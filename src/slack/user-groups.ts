@@ -44,44 +44,50 @@ export function createSlackDirectory(options: SlackDirectoryOptions): SlackDirec
 
 const GROUP_ID = /^S[A-Z0-9]{5,}$/u;
 
-const Members = z.object({ users: z.array(z.string()) });
+// Slack leaves out fields that are empty or false, and sends others as null.
+const Flag = z.boolean().nullish();
+const Text = z.string().nullish();
+
+const Members = z.object({ users: z.array(z.string()).default([]) });
 const Groups = z.object({
-  usergroups: z.array(z.object({ id: z.string(), handle: z.string(), is_external: z.boolean().optional() })),
+  usergroups: z.array(z.object({ id: z.string(), handle: Text, is_external: Flag })).default([]),
 });
-const Team = z.object({
-  team_id: z.string().nullish(),
-  enterprise_id: z.string().nullish(),
-  is_enterprise_install: z.boolean().optional(),
-});
-const Teams = z.object({ teams: z.array(z.object({ id: z.string() })) });
+const Team = z.object({ team_id: Text, enterprise_id: Text, is_enterprise_install: Flag });
+const Teams = z.object({ teams: z.array(z.object({ id: z.string() })).default([]) });
 const Account = z.object({
   user: z.object({
-    team_id: z.string(),
-    enterprise_id: z.string().nullish(),
-    name: z.string(),
-    real_name: z.string().optional(),
-    deleted: z.boolean(),
-    is_bot: z.boolean(),
-    is_stranger: z.boolean().optional(),
-    is_restricted: z.boolean().optional(),
-    is_ultra_restricted: z.boolean().optional(),
-    enterprise_user: z.object({ enterprise_id: z.string().optional() }).optional(),
+    id: Text,
+    team_id: Text,
+    enterprise_id: Text,
+    name: Text,
+    real_name: Text,
+    deleted: Flag,
+    is_bot: Flag,
+    is_stranger: Flag,
+    is_restricted: Flag,
+    is_ultra_restricted: Flag,
+    enterprise_user: z.object({ enterprise_id: Text }).nullish(),
   }),
 });
 
 /** `is_stranger` is false for people of another company in a channel that we share, so the team is checked too. */
 function kindOf(user: z.infer<typeof Account>["user"], team: z.infer<typeof Team>): SlackAccountKind {
   const organisation = user.enterprise_user?.enterprise_id ?? user.enterprise_id ?? user.team_id;
-  const sameEnterprise = organisation === team.enterprise_id;
-  if (user.is_stranger === true || (user.team_id !== team.team_id && !sameEnterprise)) return "stranger";
-  if (user.deleted) return "deactivated";
-  if (user.is_bot) return "bot";
+  const isOurs = isSameId(user.team_id, team.team_id) || isSameId(organisation, team.enterprise_id);
+  if (user.is_stranger === true || !isOurs) return "stranger";
+  if (user.deleted === true) return "deactivated";
+  if (user.is_bot === true) return "bot";
   return user.is_restricted === true || user.is_ultra_restricted === true ? "guest" : "member";
 }
 
+/** Two missing ids prove nothing. */
+function isSameId(left: z.infer<typeof Text>, right: z.infer<typeof Text>): boolean {
+  return Boolean(left) && left === right;
+}
+
 /** Names are user input: control characters, which could move a terminal's cursor, go, and the length is limited. */
-function nameOf({ name, real_name: realName = "" }: z.infer<typeof Account>["user"]): string {
-  const shown = realName.trim() === "" ? name : realName;
+function nameOf({ id, name, real_name: realName }: z.infer<typeof Account>["user"]): string {
+  const shown = [realName, name, id].find((each) => each?.trim()) ?? "";
   return shown.replaceAll(/\p{C}/gu, " ").trim().slice(0, 60).toWellFormed();
 }
 

@@ -79,9 +79,9 @@ const Holder = z.object({
   team: z.string().nullish(),
   team_id: z.string().nullish(),
   enterprise_id: z.string().nullish(),
-  user: z.string().default(""),
-  user_id: z.string().default(""),
-  bot_id: z.string().optional(),
+  user: z.string().nullish(),
+  user_id: z.string().nullish(),
+  bot_id: z.string().nullish(),
   response_metadata: z.object({ scopes: z.array(z.string()).optional() }).optional(),
 });
 
@@ -92,9 +92,9 @@ async function readHolder(client: webApi.WebClient): Promise<ApiResult<TokenHold
       team: read.team ?? "",
       teamId: read.team_id ?? read.enterprise_id ?? "",
       enterpriseId: read.enterprise_id ?? undefined,
-      user: read.user,
-      userId: read.user_id,
-      botId: read.bot_id,
+      user: read.user ?? "",
+      userId: read.user_id ?? "",
+      botId: read.bot_id ?? undefined,
       scopes: read.response_metadata?.scopes,
     };
   });

@@ -85,7 +85,7 @@ describe("the stand-in's accounts", () => {
     {
       name: "a member",
       user: "U1",
-      account: { team_id: "T0STANDIN", deleted: false, is_bot: false, is_restricted: false },
+      account: { team_id: "T0STANDIN", is_bot: false, is_restricted: false },
     },
     { name: "someone deactivated", user: "U2", account: { team_id: "T0STANDIN", deleted: true, is_bot: false } },
     {

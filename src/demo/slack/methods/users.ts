@@ -8,7 +8,7 @@ export const userInfo: Method = ({ workspace, app }, args) => {
   return ok({ user: wireAccount(user, app) });
 };
 
-/** Slack omits the guest flags for a deactivated account. */
+/** Slack omits the guest flags for a deactivated account, and may omit `deleted` for any other. */
 function wireAccount(user: StandInUser, app: StandInApp): JsonObject {
   const enterpriseId = user.teamId === undefined ? app.enterpriseId : user.enterpriseId;
   const base = {
@@ -16,11 +16,10 @@ function wireAccount(user: StandInUser, app: StandInApp): JsonObject {
     team_id: user.teamId ?? app.teamId,
     name: user.name,
     real_name: user.name,
-    deleted: user.account === "deactivated",
     is_bot: user.account === "bot",
     ...(enterpriseId === undefined ? {} : { enterprise_user: { enterprise_id: enterpriseId } }),
   };
-  if (user.account === "deactivated") return base;
+  if (user.account === "deactivated") return { ...base, deleted: true };
   return {
     ...base,
     is_restricted: user.account === "guest",
