@@ -124,6 +124,8 @@ export const KEYS = {
   direct: (message: string, memberId: string): string => message.replace("/", `/direct:${memberId}:`),
   /** Records that Slack refuses replies to this card. The record's digest is the card's ts. */
   noReplies: (card: string): string => card.replace("/", "/no-replies:"),
+  /** Records that Slack refuses images in this channel. The record's digest is the time of the refusal. */
+  noImages: (channel: string): string => `no-images:${channel}`,
   evidence: (runId: string, index: number): string => `run:${runId}/evidence:${index}`,
   /** An uploaded file, by the hash of its content. */
   file: (hash: string): string => `file:${hash}`,

@@ -274,3 +274,37 @@ export const ALERT: AlertFact = {
 export function alertGroup(status: AlertGroup["status"] = "firing", change: Partial<AlertGroup> = {}): AlertGroup {
   return { key: GROUP_KEY, status, receivedAt: T0, startsAt: T0 - 120_000, alerts: [{ ...ALERT, status }], ...change };
 }
+
+const chartRunbook = Runbook.parse({
+  ...runbook,
+  steps: [
+    { id: "latency", title: "Latency of requests", check: "prometheus.query-range", with: { query: "up", unit: "s" } },
+    ...runbook.steps,
+  ],
+});
+
+const chartResult = {
+  found: true,
+  count: 1,
+  from: T0 - 3_600_000,
+  step: 92_308,
+  unit: "s",
+  series: [
+    {
+      labels: '{vault_node="vault-0"}',
+      points: Array.from({ length: 40 }, (_, step) => (step > 30 ? 0.42 : 0.004)),
+      gaps: [],
+    },
+  ],
+};
+
+/** A run whose step produced a chart and reported `text`. */
+export function chartEvents(id: string, text = "▁▁▁▁▁▁▇▇"): readonly RunEvent[] {
+  const begun = started(id);
+  return [
+    ...(begun.type === "RunStarted" ? [{ ...begun, runbook: chartRunbook }] : []),
+    { type: "StepStarted", at: T0 + 1000, step: "latency", title: "Latency of requests" },
+    { type: "StepSucceeded", at: T0 + 2000, step: "latency", result: chartResult, text, by: undefined },
+  ];
+}
+

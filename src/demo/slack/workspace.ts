@@ -54,6 +54,10 @@ export type StandInChannel = {
   readonly archived?: boolean;
   readonly readOnly?: boolean;
   readonly nonThreadable?: boolean;
+  /** Whether it is shared with another company through Slack Connect. */
+  readonly external?: boolean;
+  /** The error code with which Slack refuses what the app sends here; undefined accepts it. */
+  readonly refuses?: (sent: JsonObject) => string | undefined;
   /** The ts of each locked thread's root. */
   readonly lockedThreads?: readonly string[];
   /** For direct messages: the person's id. */

@@ -109,11 +109,13 @@ function messageCalls(
 ): Pick<OutgoingClient, "post" | "update" | "direct" | "whoAmI"> {
   return {
     post: async ({ channel, threadTs }, keys, content, broadcast) => {
-      const thread = threadTs === undefined ? {} : { thread_ts: threadTs, reply_broadcast: broadcast };
+      const thread = threadTs === undefined ? {} : { thread_ts: threadTs };
       const metadata = metadataOf(keys, clock.now());
       const response = await withFallback(content, async (form) => {
-        const message = { channel, ...fitted(form), ...QUIET, ...(thread as { thread_ts: string }), metadata };
-        return await instrumented("chat.postMessage", async () => await client.chat.postMessage(message));
+        const message = { channel, ...fitted(form), ...QUIET, ...thread };
+        const postWith = async (extras: object) =>
+          await instrumented("chat.postMessage", async () => await client.chat.postMessage({ ...message, ...extras }));
+        return await withoutRefusedExtras(postWith, { metadata, reply_broadcast: threadTs === undefined ? undefined : broadcast });
       });
       return response.ts ?? "";
     },
@@ -137,6 +139,28 @@ function messageCalls(
       };
     },
   };
+}
+
+/** Slack's error codes that refuse an argument without which a post is still worth sending. */
+const EXTRAS = {
+  metadata: ["invalid_metadata_format", "invalid_metadata_schema", "metadata_must_be_sent_from_app", "metadata_too_large"],
+  reply_broadcast: ["cant_broadcast_message", "restricted_action_thread_only_channel", "restricted_action"],
+} as const;
+
+async function withoutRefusedExtras<T>(
+  post: (extras: object) => Promise<T>,
+  extras: Readonly<Record<keyof typeof EXTRAS, unknown>>,
+): Promise<T> {
+  try {
+    return await post(extras);
+  } catch (error) {
+    const failure = classifySlackError(error);
+    const name = (["metadata", "reply_broadcast"] as const).find(
+      (each) => Boolean(extras[each]) && failure.kind === "refused" && EXTRAS[each].some((code) => code === failure.error),
+    );
+    if (name === undefined) throw error;
+    return await withoutRefusedExtras(post, { ...extras, [name]: undefined });
+  }
 }
 
 const RESPOND_TIMEOUT_MS = 5000;

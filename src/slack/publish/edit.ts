@@ -1,11 +1,11 @@
 import type { SentMessage } from "../../runs/runner/ports.ts";
 import type { Content, DesiredMessage } from "../render/content.ts";
 import { CLOSED_UNSEEN, closedDigest, digestOf, isInsteadOf, partial } from "./ledger.ts";
+import { sendWithFallback } from "./plainer-forms.ts";
 import {
   isFormerChannel,
   lookUp,
   refusalOf,
-  sendWithFallback,
   writableThread,
   type Sender,
   type Thread,

@@ -136,6 +136,8 @@ export type Recent = {
   /** Notes in how many milliseconds a message's next images are expected; undefined if it has them all. */
   readonly expect: (key: string, againMs: number | undefined) => void;
   readonly expectedAt: (key: string) => Timestamp | undefined;
+  /** Returns how often Slack has refused the message since it was last sent, including this time. */
+  readonly countRefusal: (key: string) => number;
 };
 
 /** The oldest entries are evicted beyond this. */
@@ -143,8 +145,17 @@ const MAX_RECENT = 1000;
 
 export function createRecent(clock: Clock): Recent {
   const sent = new Map<string, { at: Timestamp; expectedAt?: Timestamp | undefined }>();
+  const refusals = new Map<string, number>();
   return {
-    note: (key) => setNewest(sent, key, { at: clock.now() }, MAX_RECENT),
+    note: (key) => {
+      setNewest(sent, key, { at: clock.now() }, MAX_RECENT);
+      refusals.delete(key);
+    },
+    countRefusal: (key) => {
+      const count = (refusals.get(key) ?? 0) + 1;
+      setNewest(refusals, key, count, MAX_RECENT);
+      return count;
+    },
     sentAt: (key) => sent.get(key)?.at,
     expect: (key, againMs) => {
       const known = sent.get(key);

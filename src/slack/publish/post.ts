@@ -5,14 +5,13 @@ import { KEYS } from "../ids.ts";
 import { MAX, textSum } from "../render/limits.ts";
 import { classifySlackError } from "../web-client.ts";
 import { digestOf, partial } from "./ledger.ts";
+import { sendWithFallback, type SentForm } from "./plainer-forms.ts";
 import {
   isFormerChannel,
   lookUp,
   refusalOf,
-  sendWithFallback,
   writableThread,
   type Sender,
-  type SentForm,
   type Thread,
 } from "./sender.ts";
 

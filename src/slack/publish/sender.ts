@@ -1,9 +1,7 @@
-import type { Timestamp } from "../../lib/clock.ts";
+import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { SentMessage } from "../../runs/runner/ports.ts";
 import { KEYS } from "../ids.ts";
-import { section, type Content, type DesiredMessage } from "../render/content.ts";
-import { cut } from "../render/mrkdwn.ts";
 import type { OutgoingClient, MessageLocation } from "../outgoing.ts";
 import { TRANSIENT_ERRORS, classifySlackError } from "../web-client.ts";
 import type { Attachments } from "./attachments.ts";
@@ -16,6 +14,7 @@ export type Sender = {
   readonly attachments: Attachments | undefined;
   /** Whether this replica still holds the lock. Check it right before EVERY call that changes something in Slack. */
   readonly isOurs: () => boolean;
+  readonly clock: Clock;
   readonly logger: Logger;
 };
 
@@ -37,54 +36,6 @@ export async function takesNoReplies({ ledger }: Sender, root: SentMessage | und
 export async function writableThread(sender: Sender, thread: Thread): Promise<Thread> {
   const location = { ...thread.location, threadTs: undefined };
   return (await takesNoReplies(sender, thread.root)) ? { ...thread, location } : thread;
-}
-
-type SendRequest<T> = {
-  readonly wanted: Content | DesiredMessage;
-  readonly location: MessageLocation;
-  readonly send: (content: Content) => Promise<T>;
-};
-
-/** The call's response and, if images are still pending, the milliseconds until they are expected. */
-export type SentForm<T> = { readonly response: T; readonly againMs: number | undefined };
-
-/**
- * Tries ever simpler forms until Slack accepts one: with images, without, as a sentence with buttons, as a sentence.
- */
-export async function sendWithFallback<T>(
-  sender: Sender,
-  { wanted, location, send }: SendRequest<T>,
-): Promise<SentForm<T>> {
-  const withImages = hasAttachments(wanted) ? await sender.attachments?.resolve(wanted, location) : undefined;
-  let againMs = withImages?.againMs;
-  const forms = [...(withImages === undefined ? [] : [withImages]), wanted, minimal(wanted), sentence(wanted)];
-  for (const form of forms) {
-    if (!sender.isOurs()) throw new LostLockError();
-    try {
-      return { response: await send(form), againMs };
-    } catch (error) {
-      if (refusalOf(error) !== "too-much" || form === forms.at(-1)) throw error;
-      sender.logger.warn("slack refuses a message as too large or invalid; sending a simpler form", {
-        text: wanted.text.slice(0, 80),
-      });
-      if (form === withImages) againMs = await sender.attachments?.refused(wanted as DesiredMessage, location);
-    }
-  }
-  throw new LostLockError();
-}
-
-function hasAttachments(wanted: Content | DesiredMessage): wanted is DesiredMessage {
-  return "key" in wanted && (wanted.charts !== undefined || wanted.file !== undefined);
-}
-
-function sentence(content: Content): Content {
-  return { text: minimal(content).text, blocks: [] };
-}
-
-/** The message's text and its buttons. */
-function minimal(content: Content): Content {
-  const text = cut(content.text, 300);
-  return { text, blocks: [section(text), ...content.blocks.filter((block) => block.type === "actions")] };
 }
 
 /** For a post that only Slack's clock dates, and for a clock that is corrected just before the post. */
@@ -155,13 +106,17 @@ const NO_REPLIES: ReadonlySet<string> = new Set([
   "restricted_action_thread_locked",
   "restricted_action_non_threadable_channel",
 ]);
-/** The message is too large or malformed; a simpler form is sent instead. */
+/** The message is too large or malformed, or its image is gone; a simpler form is sent instead. */
 const INVALID_MESSAGE_ERRORS: ReadonlySet<string> = new Set([
   "msg_blocks_too_long",
   "msg_too_long",
   "invalid_blocks",
   "invalid_blocks_format",
   "no_text",
+  "file_not_found",
+  "file_deleted",
+  "file_is_deleted",
+  "file_share_limit_reached",
 ]);
 /** The message can never be edited again. */
 const UNEDITABLE_ERRORS: ReadonlySet<string> = new Set(["edit_window_closed", "cant_update_message", "block_mismatch"]);

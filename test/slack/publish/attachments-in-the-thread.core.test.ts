@@ -1,43 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
-import { Runbook } from "../../../src/runbook/schema.ts";
-import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { renderChart } from "../../../src/slack/render/chart/render-chart.ts";
-import { finished, gateOpened, manualBegun, noted, runbook, started, T0 } from "../timeline.ts";
+import { chartEvents, finished, gateOpened, manualBegun, noted } from "../timeline.ts";
 import { buttonsOf, byKey, openBotFixture, textOf, until, type BotFixture } from "../fixture.ts";
 import { PNG } from "./attachments-fixture.ts";
-
-const chartRunbook = Runbook.parse({
-  ...runbook,
-  steps: [
-    { id: "latency", title: "Latency of requests", check: "prometheus.query-range", with: { query: "up", unit: "s" } },
-    ...runbook.steps,
-  ],
-});
-
-const result = {
-  found: true,
-  count: 1,
-  from: T0 - 3_600_000,
-  step: 92_308,
-  unit: "s",
-  series: [
-    {
-      labels: '{vault_node="vault-0"}',
-      points: Array.from({ length: 40 }, (_, step) => (step > 30 ? 0.42 : 0.004)),
-      gaps: [],
-    },
-  ],
-};
-
-/** A run whose step produced a chart and reported `text`. */
-function chartEvents(text = "▁▁▁▁▁▁▇▇"): readonly RunEvent[] {
-  const begun = started("R1");
-  return [
-    ...(begun.type === "RunStarted" ? [{ ...begun, runbook: chartRunbook }] : []),
-    { type: "StepStarted", at: T0 + 1000, step: "latency", title: "Latency of requests" },
-    { type: "StepSucceeded", at: T0 + 2000, step: "latency", result, text, by: undefined },
-  ];
-}
 
 /** The message that shows the step: its own, or the gate after it. */
 const STEP: ReturnType<typeof byKey> = (message) =>
@@ -54,7 +19,7 @@ function hasImage(fixture: BotFixture): boolean {
 describe("a chart in a run's thread", () => {
   it("is really drawn below the step's text, and its alt text has the numbers", async () => {
     await using fixture = await openBotFixture({ renderChart });
-    fixture.runs.append("R1", ...chartEvents(), ...gateOpened());
+    fixture.runs.append("R1", ...chartEvents("R1"), ...gateOpened());
     await fixture.bot.idle();
     await until(() => hasImage(fixture));
     const blocks = JSON.stringify(stepOf(fixture)?.blocks);
@@ -69,7 +34,7 @@ describe("a chart in a run's thread", () => {
   it("holds up no gate: while it is drawn the gate is there", async () => {
     const endless = new Promise<Uint8Array>(() => {});
     await using fixture = await openBotFixture({ renderChart: async () => await endless });
-    fixture.runs.append("R1", ...chartEvents(), ...gateOpened());
+    fixture.runs.append("R1", ...chartEvents("R1"), ...gateOpened());
     await until(() => fixture.slack.messages().some(byKey("run:R1/gate:step_down.1")));
     expect(buttonsOf(fixture.slack.messages().find(byKey("run:R1/gate:step_down.1")))).toContain(
       "sealwatch.gate.approve",
@@ -81,7 +46,7 @@ describe("a chart in a run's thread", () => {
   it("is added later while Slack processes the file, and the text is shown meanwhile", async () => {
     await using fixture = await openBotFixture({ renderChart: async () => await Promise.resolve(PNG) });
     fixture.slack.holdFiles(true);
-    fixture.runs.append("R1", ...chartEvents(), ...gateOpened());
+    fixture.runs.append("R1", ...chartEvents("R1"), ...gateOpened());
     // Refused with the image at least once.
     await until(() =>
       fixture.slack.calls().some(({ method, error }) => method === "chat.update" && error === "invalid_blocks"),
@@ -99,7 +64,7 @@ describe("a chart in a run's thread", () => {
     await using fixture = await openBotFixture({ renderChart: async () => await image.promise });
     const task = () =>
       fixture.slack.messages().find(({ metadata }) => JSON.stringify(metadata).includes("manual:unseal"));
-    fixture.runs.append("R1", ...chartEvents(), ...manualBegun());
+    fixture.runs.append("R1", ...chartEvents("R1"), ...manualBegun());
     await until(() => task() !== undefined);
     fixture.runs.append("R1", finished());
     await until(() => buttonsOf(task()).length === 0);
@@ -112,7 +77,7 @@ describe("a chart in a run's thread", () => {
   it("is left out when the bot may not upload: the text is posted, and nothing is retried", async () => {
     await using fixture = await openBotFixture({ renderChart: async () => await Promise.resolve(PNG) });
     fixture.slack.failNext("files.getUploadURLExternal", { error: "missing_scope" });
-    fixture.runs.append("R1", ...chartEvents(), ...gateOpened());
+    fixture.runs.append("R1", ...chartEvents("R1"), ...gateOpened());
     await fixture.bot.idle();
     fixture.runs.append("R1", ...noted());
     await fixture.bot.idle();
@@ -123,7 +88,7 @@ describe("a chart in a run's thread", () => {
 
   it("is drawn and uploaded once over a restart", async () => {
     await using fixture = await openBotFixture({ renderChart: async () => await Promise.resolve(PNG) });
-    fixture.runs.append("R1", ...chartEvents(), ...gateOpened());
+    fixture.runs.append("R1", ...chartEvents("R1"), ...gateOpened());
     await fixture.bot.idle();
     await until(() => hasImage(fixture));
     await fixture.restart();
@@ -137,7 +102,7 @@ describe("a chart in a run's thread", () => {
   it("leaves what is too long for a message as a file in the thread", async () => {
     await using fixture = await openBotFixture({ renderChart: async () => await Promise.resolve(PNG) });
     const text = Array.from({ length: 400 }, (_, line) => `lease ${line} of database/creds/readonly`).join("\n");
-    fixture.runs.append("R1", ...chartEvents(text));
+    fixture.runs.append("R1", ...chartEvents("R1", text));
     await fixture.bot.idle();
     await until(() => fixture.slack.files().some(({ snippetType }) => snippetType === "text"));
     const file = fixture.slack.files().find(({ snippetType }) => snippetType === "text");

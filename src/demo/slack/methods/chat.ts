@@ -32,7 +32,7 @@ export const postMessage: Method = (context, args) => {
   const threadTs = textAt(args, "thread_ts");
   const root = findRoot(workspace, channel, threadTs);
   if (threadTs !== undefined && root === undefined) return refuse("cannot_reply_to_message");
-  const restriction = restrictionOf(channel, root);
+  const restriction = restrictionOf(channel, root) ?? channel.refuses?.(args);
   if (restriction !== undefined) return refuse(restriction);
   const message = addMessage(workspace, {
     channel: channel.id,
@@ -122,6 +122,8 @@ export const updateMessage: Method = ({ workspace, app }, args) => {
   if (message.userId !== undefined) return refuse("cant_update_message");
   const refused = checkMessage(args, "update", workspace);
   if (refused !== undefined) return refuseWith(refused);
+  const restriction = findChannel(workspace, message.channel)?.refuses?.(args);
+  if (restriction !== undefined) return refuse(restriction);
   const next: StandInMessage = {
     ...message,
     text: textAt(args, "text") ?? "",

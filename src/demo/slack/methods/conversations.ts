@@ -82,6 +82,7 @@ function wireChannel(channel: StandInChannel): JsonObject {
     is_channel: channel.private !== true,
     is_private: channel.private === true,
     is_archived: channel.archived === true,
+    is_ext_shared: channel.external === true,
     is_member: channel.member !== false,
   };
 }

@@ -59,6 +59,8 @@ function destinations(context: MethodContext, args: JsonObject): readonly Share[
     if (isErrorResponse(channel)) return channel;
     const root = findRoot(context.workspace, channel, threadTs);
     if (threadTs !== undefined && root === undefined) return refuse("invalid_thread_ts");
+    const restriction = channel.refuses?.(args);
+    if (restriction !== undefined) return refuse(restriction);
     shares.push({ channel, threadTs: root?.ts });
   }
   return shares;
