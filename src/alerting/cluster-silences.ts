@@ -2,6 +2,7 @@ import type { Config } from "../config/schema.ts";
 import type { Clock, Timestamp } from "../lib/clock.ts";
 import { everyName, whyNotUsable, type ClusterNames } from "../lib/cluster-names.ts";
 import { formatDuration, parseDuration } from "../lib/duration.ts";
+import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { findSecret } from "../lib/secret.ts";
@@ -9,12 +10,11 @@ import { silenceStart } from "../lib/silence-start.ts";
 import { explainDenial, type AccessRequirement, type Actor } from "../people/access/person.ts";
 import type { AlertmanagerClient } from "./alertmanager.ts";
 import { SILENCING_ROLE, writeTerminalAuthor } from "./records/silences.ts";
+import { planSilences, type SilenceSelection } from "./plan-silences.ts";
+import { ANY_ALERT, findExisting } from "./records/silence-scope.ts";
 import type { Matcher, Silence } from "./silence.ts";
 
-export type SilenceRequest = {
-  readonly cluster: string;
-  readonly node?: string | undefined;
-  readonly alert?: string | undefined;
+export type SilenceRequest = SilenceSelection & {
   /** A duration as it was typed. */
   readonly for: string;
   readonly reason: string;
@@ -29,11 +29,15 @@ export type SilenceRefusal = {
 
 type Result<T> = Promise<({ readonly ok: true } & T) | SilenceRefusal>;
 type Matched = { readonly id: string; readonly matchers: readonly Matcher[] };
+type AddedSilence = Matched & { readonly endsAt: Timestamp; readonly isNew: boolean };
+
+/** `silences` has more than the first one if no single silence covers exactly the chosen alerts. */
+type Added = AddedSilence & { readonly silences: readonly AddedSilence[]; readonly note?: string | undefined };
 
 /** The silences of the configured clusters, for one person. `list` and `remove` throw `FailureError`. */
 export type ClusterSilences = {
   readonly list: () => Result<{ readonly silences: readonly Silence[] }>;
-  readonly add: (request: SilenceRequest) => Result<Matched & { readonly endsAt: Timestamp }>;
+  readonly add: (request: SilenceRequest) => Result<Added>;
   readonly remove: (id: string) => Result<Matched>;
 };
 
@@ -42,6 +46,7 @@ type SilenceOptions = {
   readonly names: ClusterNames;
   /** Undefined without `alertmanager.api`. */
   readonly api: { readonly open: () => AlertmanagerClient; readonly maxMs: number } | undefined;
+  readonly alertNames: () => Promise<readonly string[]>;
   readonly who: () => Promise<Actor>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -61,8 +66,8 @@ export function createClusterSilences(options: SilenceOptions): ClusterSilences 
       })),
     add: async (request) =>
       await withAlertmanager(options, { verb: "silence alerts", role: SILENCING_ROLE }, async (alertmanager, by) => {
-        const why = whyNotSilence(options, request);
-        return why === undefined ? await makeSilence(options, alertmanager, request, by) : refuse("inputs", why);
+        const why = whyNotSend(request) ?? whyNotSilence(options, request);
+        return why === undefined ? await addSilences(options, alertmanager, request, by) : refuse("inputs", why);
       }),
     remove: async (id) =>
       await withAlertmanager(options, { verb: "remove a silence", role: SILENCING_ROLE }, async (alertmanager, by) => {
@@ -96,43 +101,74 @@ async function withAlertmanager<T>(
   }
 }
 
+async function addSilences(
+  options: SilenceOptions,
+  alertmanager: AlertmanagerClient,
+  request: SilenceRequest,
+  by: Actor,
+): Result<Added> {
+  const read = await Promise.all([alertmanager.list(), alertmanager.alerts(ANY_ALERT)]).catch(toFailure);
+  if (!Array.isArray(read)) return refuse("not-made", `nothing was silenced: ${read.message}`);
+  const [listed, alerts] = read;
+  const [createdBy, comment] = [writeTerminalAuthor(by.name), request.reason.trim()];
+  const plan = await planSilences(request, {
+    firing: alerts.map(({ labels }) => labels),
+    earlier: listed.filter(
+      (each) => each.state === "active" && each.createdBy === createdBy && each.comment === comment,
+    ),
+    alertNames: options.alertNames,
+    accepts: alertmanager.accepts,
+  });
+  if (typeof plan === "string") return refuse("inputs", plan);
+  const endsAt = options.clock.now() + (parseDuration(request.for) ?? 0);
+  const silences: AddedSilence[] = [];
+  for (const matchers of plan.scopes) {
+    const made = await makeSilence(options, alertmanager, { matchers, endsAt, createdBy, comment }, listed);
+    if ("id" in made) silences.push(made);
+    else return refuse(made.outcome, `${describeFailure(made.outcome, silences.length)}: ${made.why}`);
+  }
+  const [first] = silences;
+  return first === undefined
+    ? refuse("not-made", "nothing was silenced")
+    : { ok: true, ...first, silences, note: plan.note };
+}
+
 async function makeSilence(
   { clock, logger }: SilenceOptions,
   alertmanager: AlertmanagerClient,
-  { cluster, node, alert, reason, for: duration }: SilenceRequest,
-  by: Actor,
-): ReturnType<ClusterSilences["add"]> {
-  const named = Object.entries({ alertname: alert, vault_cluster: cluster, vault_node: node });
-  const matchers = named.flatMap(([name, value]): Matcher[] =>
-    value === undefined ? [] : [{ name, operator: "=", value }],
-  );
-  const now = clock.now();
-  const [startsAt, endsAt] = [silenceStart(now), now + (parseDuration(duration) ?? 0)];
-  const createdBy = writeTerminalAuthor(by.name);
-  const created = await alertmanager.create({ matchers, startsAt, endsAt, createdBy, comment: reason.trim() });
-  if (created.outcome === "made") {
-    logger.info("made a silence", { silence: created.id, by: createdBy });
-    return { ok: true, id: created.id, matchers, endsAt };
-  }
-  const what =
-    created.outcome === "unknown"
-      ? "it is not known whether the silence was made; `sealwatch silence list` shows it if so"
-      : "nothing was silenced";
-  return refuse(created.outcome, `${what}: ${created.why}`);
+  wanted: Omit<Silence, "id" | "state" | "startsAt">,
+  listed: readonly Silence[],
+): Promise<AddedSilence | { readonly outcome: "not-made" | "unknown"; readonly why: string }> {
+  const { matchers, endsAt, createdBy } = wanted;
+  const { enough, shorter } = findExisting(listed, wanted, clock.now());
+  if (enough !== undefined) return { id: enough.id, matchers, endsAt: enough.endsAt, isNew: false };
+  const created = await alertmanager.create({ ...wanted, startsAt: silenceStart(clock.now()) });
+  if (created.outcome !== "made") return created;
+  logger.info("made a silence", { silence: created.id, by: createdBy });
+  // One that cannot be removed ends before the new one.
+  await Promise.allSettled(shorter.map(async ({ id }) => await alertmanager.expire(id)));
+  return { id: created.id, matchers, endsAt, isNew: true };
+}
+
+function describeFailure(outcome: "not-made" | "unknown", madeBefore: number): string {
+  if (madeBefore > 0) return "only some of the alerts were silenced; `sealwatch silence list` shows which";
+  return outcome === "unknown"
+    ? "it is not known whether the silence was made; `sealwatch silence list` shows it if so"
+    : "nothing was silenced";
 }
 
 function whyNotSilence({ clusters, names, api }: SilenceOptions, request: SilenceRequest): string | undefined {
   const { cluster: name, node, reason } = request;
-  const leak = whyNotSend(request);
-  if (leak !== undefined) return leak;
   const cluster = clusters.find((each) => each.name === name);
   if (cluster === undefined) return whyNotUsable(names, name);
   const nodes = cluster.nodes.map((each) => each.name);
-  if (node !== undefined && cluster.discovery === undefined && !nodes.includes(node))
+  if (node !== undefined && cluster.discovery === undefined && !nodes.includes(node.trim()))
     return `cluster "${name}" has no node "${node}"${suggestion(node, nodes)}`;
   const [milliseconds, most] = [parseDuration(request.for) ?? 0, api?.maxMs ?? 0];
   if (milliseconds < 60_000 || milliseconds > most)
     return `--for takes a time from 1m to ${formatDuration(most)} (alertmanager.api.maxSilence)`;
+  if (request.all === true && (request.alert ?? request.labels) === undefined)
+    return "--all needs --alert; without both, the silence covers every alert of the cluster or node";
   return reason.trim() === "" ? "say why the alerts are silenced" : undefined;
 }
 
@@ -141,7 +177,7 @@ function whyNotSilence({ clusters, names, api }: SilenceOptions, request: Silenc
  * machine (P3).
  */
 export function whyNotSend(request: Partial<SilenceRequest> & { readonly id?: string }): string | undefined {
-  const secret = findSecret(Object.values(request).join(" "));
+  const secret = findSecret(Object.values(request).flat().join(" "));
   return secret && `this looks like a ${secret}: it was not sent; treat it as leaked and rotate it now`;
 }
 

@@ -1,3 +1,4 @@
+import { readAlertNames } from "../alerting/alert-names.ts";
 import { fillInputs, matchRunbook } from "../alerting/match-runbook.ts";
 import type { Silencer } from "../alerting/records/silences.ts";
 import type { Config } from "../config/schema.ts";
@@ -7,6 +8,7 @@ import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import type { Collector } from "../exporter/collector.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import { createIncidents } from "../incidents/read-incidents.ts";
+import { cachedRead } from "../lib/cache.ts";
 import type { Logger } from "../lib/logger.ts";
 import { readPersonalTokens } from "../people/identity/personal-tokens.ts";
 import { groupsToAskFirst } from "../people/lookup/on-call.ts";
@@ -25,6 +27,7 @@ import type { Core } from "./core.ts";
 import { createPollCluster } from "./diagnose.ts";
 import { openAlertmanager } from "./open-alertmanager.ts";
 import { openPeople } from "./open-people.ts";
+import { openPrometheus } from "./open-prometheus.ts";
 import { whyNoRuns, type Subsystems } from "./subsystems.ts";
 import type { Reloadable } from "./reload.ts";
 import { systemClock, systemTimers } from "./system.ts";
@@ -92,9 +95,19 @@ export async function openSlack(parts: SlackDependencies): Promise<SlackBot> {
   });
 }
 
+/** A form reads them again when it is submitted. */
+const ALERT_NAMES_CACHE_MS = 60_000;
+
 function openSilencer({ config, env, logger }: SlackDependencies): Silencer | undefined {
   const api = config.alertmanager?.api;
-  return api && { ...openAlertmanager(api, { env }, logger), maxMs: api.maxSilence, refreshMs: api.refresh };
+  const { prometheus } = config;
+  const alertNames = cachedRead(
+    async () => await readAlertNames(prometheus && openPrometheus(prometheus, { env }, logger)),
+    { clock: systemClock, forMs: ALERT_NAMES_CACHE_MS },
+  );
+  return (
+    api && { ...openAlertmanager(api, { env }, logger), alertNames, maxMs: api.maxSilence, refreshMs: api.refresh }
+  );
 }
 
 function storeParts({ runs, store }: SlackDependencies["core"]) {

@@ -62,7 +62,16 @@ function addSilence(program: Command, cli: Cli): void {
   });
   add("add <cluster>")
     .option("--node <name>", "Silence only the alerts of this node")
-    .option("--alert <name>", "Silence only the alert with this name")
+    .option("--alert <name>", "Silence only the alerts with this name; if some fire now, only those")
+    .option(
+      "--label <name=value>",
+      "Silence only the alerts with this label, such as `mount=database/`; may be repeated",
+      (label: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), label],
+    )
+    .option(
+      "--all",
+      "With --alert, also silence those that begin later, such as on another mount or at another severity",
+    )
     .option("--for <time>", "Keep the silence for this long, from 1m up to `alertmanager.api.maxSilence`", "1h")
     .requiredOption("--reason <text>", "Record this reason as the silence's comment")
     .action(async (cluster: string, options: WithConfig & SilenceFlags, command: Command) => {

@@ -136,6 +136,8 @@ const cases: Readonly<Record<string, Case>> = {
   "call-help --reason": { with: `call-help note --reason=hvs.${"Canary0".repeat(13)}`, shows: /leaked/u },
   "silence add --node": { with: `${SILENCE} --reason=x --node=vault-9`, shows: /no node "vault-9"/u },
   "silence add --alert": { with: `${SILENCE} --reason=x --alert=hvs.${"Canary0".repeat(13)}`, shows: /leaked/u },
+  "silence add --label": { with: `${SILENCE} --reason=x --label=a=hvs.${"Canary0".repeat(13)}`, shows: /leaked/u },
+  "silence add --all": { with: `${SILENCE} --reason=x --all`, shows: /needs --alert/u },
   "silence add --for": { with: `${SILENCE} --reason=x --for=1s`, shows: /from 1m/u },
   "silence add --reason": { with: `${SILENCE} --reason=`, shows: /say why/u },
   "mcp --id-token-file": { with: "mcp --id-token-file no-token", shows: /no-token/u },

@@ -12,6 +12,8 @@ export const SILENCING_ROLE = "responder";
 
 /** Alertmanager's API, with the limits of `alertmanager.api`. */
 export type Silencer = Omit<AlertmanagerClient, "status" | "post"> & {
+  /** The names of the alert rules, whether they fire or not. */
+  readonly alertNames: () => Promise<readonly string[]>;
   readonly maxMs: number;
   readonly refreshMs: number;
 };

@@ -68,7 +68,8 @@ export const REPORT_HELP: HelpTexts = {
   "silence add": {
     summary: "Silence a cluster's alerts, including their pages.",
     description: `Creates a silence in Alertmanager for a cluster's alerts. Use it for planned work, or for a problem
-      that you already know about. Silenced alerts do not reach your pager.`,
+      that you already know about. Silenced alerts do not reach your pager. Repeating the command makes no second
+      silence.`,
     arguments: { cluster: "The cluster's name." },
   },
   "silence remove": {

@@ -7,7 +7,10 @@ import { completeCommands, EXIT, table, type Io } from "../io.ts";
 import type { AnyTerminal } from "../options.ts";
 import { createIdentify, reportRefusal } from "../run/run-terminal.ts";
 
-export type SilenceFlags = Omit<SilenceRequest, "cluster"> & { readonly json: boolean };
+export type SilenceFlags = Omit<SilenceRequest, "cluster" | "labels"> & {
+  readonly label?: readonly string[];
+  readonly json: boolean;
+};
 
 export async function listSilences(terminal: AnyTerminal, json: boolean): Promise<number> {
   const result = await (await openSilences(terminal)).list();
@@ -27,13 +30,23 @@ export async function listSilences(terminal: AnyTerminal, json: boolean): Promis
 
 export async function addSilence(terminal: AnyTerminal, cluster: string, flags: SilenceFlags): Promise<number> {
   const { io } = terminal;
-  const { json, node, alert, reason } = flags;
-  const result = await (await openSilences(terminal)).add({ cluster, node, alert, for: flags.for, reason });
+  const { json, node, alert, label: labels, all, reason } = flags;
+  const result = await (
+    await openSilences(terminal)
+  ).add({ cluster, node, alert, labels, all, for: flags.for, reason });
   if (!result.ok) return reportNotDone(io, result, json);
-  const { id, matchers, endsAt } = result;
-  const line = `${id}: silenced ${formatMatchers(matchers)} until ${new Date(endsAt).toISOString()}`;
-  io.out(json ? JSON.stringify({ ok: true, id, matchers, endsAt }) : line);
-  if (!json && io.interactive) io.err(completeCommands(io, `To end it sooner: sealwatch silence remove ${id}`));
+  if (json) {
+    io.out(JSON.stringify(result));
+    return EXIT.fine;
+  }
+  // A server of an earlier version makes one silence, and sends no list.
+  const { silences, note } = { silences: [{ ...result, isNew: true }], ...(result as Partial<typeof result>) };
+  for (const { id, matchers, endsAt, isNew } of silences) {
+    const until = new Date(endsAt).toISOString();
+    io.out(`${id}: ${isNew ? "" : "already "}silenced ${plain(formatMatchers(matchers))} until ${until}`);
+    if (io.interactive) io.err(completeCommands(io, `To end it sooner: sealwatch silence remove ${id}`));
+  }
+  if (note !== undefined) io.err(plain(note));
   return EXIT.fine;
 }
 
@@ -58,7 +71,7 @@ async function openSilences(terminal: AnyTerminal): Promise<ClusterSilences> {
 
 function reportNotDone(io: Io, refusal: SilenceRefusal, json: boolean): number {
   const { code } = refusal;
-  const why = completeCommands(io, refusal.why);
+  const why = completeCommands(io, plain(refusal.why));
   if (code !== "not-made" && code !== "unknown") return reportRefusal(io, { why, code }, json);
   io.err(`sealwatch: ${why}`);
   return EXIT.failed;

@@ -1,15 +1,22 @@
 import type { types } from "@slack/bolt";
 import { SILENCING_ROLE, type Silencer } from "../../alerting/records/silences.ts";
+import { describeDifference } from "../../alerting/records/silence-scope.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { covers, explainDenial, type Actor } from "../../people/access/person.ts";
 import type { Bot } from "../bot.ts";
 import { context, section, type Block } from "../render/content.ts";
-import { code, escape } from "../render/mrkdwn.ts";
+import { code, escape, line } from "../render/mrkdwn.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../ids.ts";
 import type { MessageLocation } from "../outgoing.ts";
-import { choicesForGroup, choicesForCommand, type Choices, type Field } from "../silences/choices.ts";
+import {
+  choicesForGroup,
+  choicesForCommand,
+  slackOption,
+  type Choices,
+  type Field,
+  type Option,
+} from "../silences/choices.ts";
 import type { ButtonHandler } from "./button.ts";
-import { optionOf } from "./fields.ts";
 import { field, metadataOf, modal, NO_METADATA, openForm, type FormMetadata } from "./form.ts";
 import type { FormRequester } from "./start-run.ts";
 
@@ -69,22 +76,31 @@ export async function readChoices(
 const TITLE = "Silence alerts";
 
 function silenceModal(choices: Choices, metadata: FormMetadata, maxMs: number): types.ModalView {
-  const { alert, scope, duration, unseen } = choices;
+  const { alert, scope, duration, firing } = choices;
   return modal(VIEWS.silence, { title: TITLE, submit: "Silence" }, metadata, [
-    section(
-      ":no_bell: Alertmanager will send these alerts nowhere, *not even to the pager*. That includes those that begin during the silence.",
-    ),
+    section(":no_bell: Alertmanager will send these alerts nowhere, *not even to the pager*."),
     select(BLOCKS.silenceAlert, "Which alerts", alert),
-    ...(unseen === undefined
-      ? []
-      : [context(`:warning: sealwatch has never seen ${code(unseen)}; check its spelling.`)]),
+    ...(firing.length === 0 ? [] : [context(describeFiring(firing))]),
     select(BLOCKS.silencePlace, "Where", scope),
     select(BLOCKS.silenceDuration, `For how long (at most ${formatDuration(maxMs)})`, duration),
     field(BLOCKS.reason, "Why", { hint: "The channel and Alertmanager show it with your name." }),
   ]);
 }
 
-function select(blockId: string, label: string, { options, first }: Field<{ readonly label: string }>): Block {
+const SHOWN_ALERTS = 5;
+
+function describeFiring(firing: Choices["firing"]): string {
+  const shown = firing.slice(0, SHOWN_ALERTS).map((labels) => {
+    const { alertname = "", vault_cluster: cluster = "" } = labels;
+    const where = describeDifference(labels, [{ alertname, vault_cluster: cluster }]);
+    return `• ${line(alertname, 80)} ${where && code(where, 300)}`;
+  });
+  const more = firing.length > SHOWN_ALERTS ? [`and ${firing.length - SHOWN_ALERTS} more`] : [];
+  const reach = "With _Only…_, an alert with other labels or another severity still notifies.";
+  return ["Firing now:", ...shown, ...more, reach].join("\n");
+}
+
+function select(blockId: string, label: string, { options, first }: Field<Option>): Block {
   return {
     type: "input",
     block_id: blockId,
@@ -92,8 +108,8 @@ function select(blockId: string, label: string, { options, first }: Field<{ read
     element: {
       type: "static_select",
       action_id: ACTIONS.input,
-      options: options.map(({ label: words }) => optionOf(words)),
-      ...(first === undefined ? {} : { initial_option: optionOf(first.label) }),
+      options: options.map(slackOption),
+      ...(first === undefined ? {} : { initial_option: slackOption(first) }),
     },
   };
 }

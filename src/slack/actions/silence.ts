@@ -1,5 +1,6 @@
 import { writeAuthor } from "../../alerting/records/silences.ts";
-import type { Matcher, Silence } from "../../alerting/silence.ts";
+import { findExisting, type Scope } from "../../alerting/records/silence-scope.ts";
+import type { MatcherPredicate, Silence } from "../../alerting/silence.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { silenceStart } from "../../lib/silence-start.ts";
 import { claimDelivery } from "../admission.ts";
@@ -8,14 +9,16 @@ import { escape, time } from "../render/mrkdwn.ts";
 import { formatMatchers, describeExpiry } from "../render/silences.ts";
 import { BLOCKS } from "../ids.ts";
 import { inputValue, type SubmitBody } from "../payloads.ts";
-import type { Choices, Field } from "../silences/choices.ts";
+import { scopesOf, slackOption, type Choices, type Field, type Option } from "../silences/choices.ts";
 import { announce, withSilenceLock, ourSilences, storeSilences, type SilencingBot } from "../silences/watch.ts";
 import type { ButtonHandler } from "./button.ts";
-import { optionOf } from "./fields.ts";
 import { CLOSED, type ModalHandler, type Outcome } from "./form.ts";
 import { NOT_CONFIGURED, readChoices, silenceRefusal } from "./silence-form.ts";
 
-type SilenceRequest = Pick<Silence, "matchers" | "createdBy" | "comment"> & { readonly milliseconds: number };
+type SilenceRequest = Pick<Silence, "createdBy" | "comment"> & {
+  readonly scopes: readonly Scope[];
+  readonly milliseconds: number;
+};
 
 export const submitSilence: ModalHandler = async (bot, { actor, slackId, body, metadata }) => {
   const { silencer } = bot;
@@ -25,10 +28,10 @@ export const submitSilence: ModalHandler = async (bot, { actor, slackId, body, m
   const silencing = { ...bot, silencer };
   const choices = await readChoices(silencing, metadata);
   if (typeof choices === "string") return { say: `Nothing was silenced. ${choices}` };
-  const filled = readForm(body, choices);
+  const filled = readForm(body, choices, silencer.accepts);
   if ("errors" in filled) return filled;
   const request = { ...filled, createdBy: writeAuthor(actor.name, slackId) };
-  return await withSilenceLock(silencing, async () => await makeSilence(silencing, request, body.view.id));
+  return await withSilenceLock(silencing, async () => await makeSilences(silencing, request, body.view.id));
 };
 
 const CHANGED = "This is no longer offered, because the alerts have changed. Close the form and open it again.";
@@ -36,9 +39,10 @@ const CHANGED = "This is no longer offered, because the alerts have changed. Clo
 function readForm(
   body: SubmitBody,
   choices: Choices,
+  accepts: MatcherPredicate,
 ): Omit<SilenceRequest, "createdBy"> | Extract<Outcome, { errors: object }> {
-  const chosen = <T extends { readonly label: string }>(blockId: string, { options }: Field<T>): T | undefined =>
-    options.find(({ label }) => optionOf(label).value === inputValue(body, blockId));
+  const chosen = <T extends Option>(blockId: string, { options }: Field<T>): T | undefined =>
+    options.find((option) => slackOption(option).value === inputValue(body, blockId));
   const alert = chosen(BLOCKS.silenceAlert, choices.alert);
   if (alert === undefined) return { errors: { [BLOCKS.silenceAlert]: CHANGED } };
   const scope = chosen(BLOCKS.silencePlace, choices.scope);
@@ -47,49 +51,51 @@ function readForm(
   if (duration === undefined) return { errors: { [BLOCKS.silenceDuration]: "This is longer than is allowed now." } };
   const comment = inputValue(body, BLOCKS.reason);
   if (comment === undefined) return { errors: { [BLOCKS.reason]: "Give a reason: others will ask." } };
-  return { matchers: [...alert.matchers, ...scope.matchers], milliseconds: duration.milliseconds, comment };
+  const scopes = scopesOf({ alert, scope }, choices, accepts);
+  if (scopes.length === 0) return { errors: { [BLOCKS.silencePlace]: "The chosen alert does not fire there." } };
+  return { scopes, milliseconds: duration.milliseconds, comment };
 }
 
-/** A silence with the same matchers that covers this much of the wanted time makes a second one needless. */
-const MIN_COVERAGE = 0.9;
-
-async function makeSilence(bot: Bot & SilencingBot, request: SilenceRequest, formId: string): Promise<Outcome> {
-  const { silencer, clock, logger } = bot;
-  const { milliseconds, ...wanted } = request;
-  const now = clock.now();
-  const isEnough = ({ state, matchers, endsAt }: Silence): boolean =>
-    state === "active" && isSame(matchers, wanted.matchers) && endsAt >= now + milliseconds * MIN_COVERAGE;
+async function makeSilences(bot: Bot & SilencingBot, request: SilenceRequest, formId: string): Promise<Outcome> {
+  const { scopes, milliseconds, ...author } = request;
+  const now = bot.clock.now();
   const before = await readSilences(bot);
   if (typeof before === "string") return { errors: { [BLOCKS.reason]: `Nothing was silenced: ${before}` } };
-  const existing = before.find(isEnough);
-  if (existing !== undefined)
-    return {
-      say: `${formatMatchers(existing)} is already silenced ${describeExpiry(existing)}, so no second silence was made.`,
-    };
+  const plans = scopes.map((matchers) => {
+    const wanted = { ...author, matchers, startsAt: silenceStart(now), endsAt: now + milliseconds };
+    return { wanted, ...findExisting(before, wanted, now) };
+  });
   // The form closes from here on, so its second submission is a double click, perhaps on another replica.
-  if (!(await claimDelivery(bot, [`silence:${formId}`]))) return CLOSED;
-  const endsAt = now + milliseconds;
-  const created = await silencer.create({ ...wanted, startsAt: silenceStart(now), endsAt });
-  if (created.outcome !== "made") logger.warn("cannot make a silence", { outcome: created.outcome, why: created.why });
-  if (created.outcome === "not-made") return { say: `Nothing was silenced: ${escape(created.why)}` };
-  const after = await readSilences(bot);
-  const found = typeof after === "string" ? undefined : after.find(isEnough);
-  if (created.outcome !== "made" && found === undefined)
-    return {
-      say: `It is not known whether the silence was made; \`/vault silence\` shows it if so. The cause: ${escape(created.why)}`,
-    };
-  const id = created.outcome === "made" ? created.id : "";
-  const silence = found ?? { ...wanted, id, state: "active", startsAt: now, endsAt };
-  logger.info("made a silence", { silence: silence.id, by: wanted.createdBy });
-  await show(bot, { silence }, after);
-  return { say: `Silenced ${formatMatchers(silence)} until ${time(silence.endsAt)}.` };
+  const isNeeded = plans.some(({ enough }) => enough === undefined);
+  if (isNeeded && !(await claimDelivery(bot, [`silence:${formId}`]))) return CLOSED;
+  const said = await Array.fromAsync(plans, async ({ wanted, enough, shorter }) =>
+    enough === undefined
+      ? await makeSilence(bot, wanted, shorter)
+      : `${formatMatchers(enough)} is already silenced ${describeExpiry(enough)}, so no second silence was made.`,
+  );
+  return { say: said.join("\n") };
 }
 
-function isSame(left: readonly Matcher[], right: readonly Matcher[]): boolean {
-  const [one, other] = [left, right].map((matchers) =>
-    JSON.stringify(matchers.map(({ name, operator, value }) => `${name}${operator}"${value}"`).toSorted()),
-  );
-  return one === other;
+/** Returns what to tell the person, as mrkdwn. */
+async function makeSilence(
+  bot: Bot & SilencingBot,
+  wanted: Omit<Silence, "id" | "state">,
+  shorter: readonly Silence[],
+): Promise<string> {
+  const { silencer, clock, logger } = bot;
+  const created = await silencer.create(wanted);
+  if (created.outcome !== "made") logger.warn("cannot make a silence", { outcome: created.outcome, why: created.why });
+  if (created.outcome === "not-made") return `${formatMatchers(wanted)} was not silenced: ${escape(created.why)}`;
+  // One that cannot be removed ends before the new one.
+  if (created.outcome === "made") await Promise.allSettled(shorter.map(async ({ id }) => await silencer.expire(id)));
+  const after = await readSilences(bot);
+  const found = typeof after === "string" ? undefined : findExisting(after, wanted, clock.now()).enough;
+  if (created.outcome !== "made" && found === undefined)
+    return `It is not known whether the silence was made; \`/vault silence\` shows it if so. The cause: ${escape(created.why)}`;
+  const silence = found ?? { ...wanted, id: created.outcome === "made" ? created.id : "", state: "active" };
+  logger.info("made a silence", { silence: silence.id, by: wanted.createdBy });
+  await show(bot, { silence }, after);
+  return `Silenced ${formatMatchers(silence)} until ${time(silence.endsAt)}.`;
 }
 
 export const removeSilence: ButtonHandler = async (bot, { identify, value }) => {

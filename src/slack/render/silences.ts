@@ -4,7 +4,7 @@ import { ACTIONS } from "../ids.ts";
 import { buttons, context, section, type Block, type Content } from "./content.ts";
 import { bold, code, line, time } from "./mrkdwn.ts";
 
-const SHOWN_MATCHERS = 6;
+const SHOWN_MATCHERS = 8;
 const SHOWN_ON_CARD = 3;
 const REASON = 200;
 

@@ -1,13 +1,27 @@
 import { alertText, valuesOf } from "../../alerting/records/read-alerts.ts";
-import type { Matcher } from "../../alerting/silence.ts";
+import {
+  ANY_ALERT,
+  describeDifference,
+  equals,
+  exactScopes,
+  fitsLabels,
+  oneOf,
+  type Labels,
+  type Scope,
+} from "../../alerting/records/silence-scope.ts";
+import type { MatcherPredicate } from "../../alerting/silence.ts";
 import { formatDuration, parseDuration } from "../../lib/duration.ts";
 import type { AlertFact, AlertGroup } from "../../runs/runner/ports.ts";
 import { MAX_OPTIONS, optionOf } from "../actions/fields.ts";
 import type { Bot } from "../bot.ts";
 import { didYouMean, quoteArgument } from "../commands/subcommand.ts";
+import type { SilencingBot } from "./watch.ts";
 
-/** An option of the form. Its label is unique, and names everything that its matchers match. */
-export type Choice = { readonly label: string; readonly matchers: readonly Matcher[] };
+/** `key` identifies an option whose label does not. */
+export type Option = { readonly label: string; readonly key?: string };
+
+/** An option of the form. With `alerts`, it stands for exactly these, and not for what its matchers match. */
+export type Choice = Option & { readonly matchers: Scope; readonly alerts?: readonly Labels[] };
 
 /** The options of one field; `first` is preselected. */
 export type Field<T> = { readonly options: readonly T[]; readonly first: T | undefined };
@@ -15,19 +29,48 @@ export type Field<T> = { readonly options: readonly T[]; readonly first: T | und
 export type Choices = {
   readonly alert: Field<Choice>;
   readonly scope: Field<Choice>;
-  readonly duration: Field<{ readonly label: string; readonly milliseconds: number }>;
-  /** A typed name of an alert that sealwatch does not know. */
-  readonly unseen?: string | undefined;
+  readonly duration: Field<Option & { readonly milliseconds: number }>;
+  /** The alerts that the form is about, and that fire now. */
+  readonly firing: readonly Labels[];
 };
+
+/** The matchers of the silences for two chosen options; none if the chosen alerts do not fire in that place. */
+export function scopesOf(
+  { alert, scope }: Readonly<Record<"alert" | "scope", Choice>>,
+  { firing }: Pick<Choices, "firing">,
+  accepts: MatcherPredicate,
+): readonly Scope[] {
+  if (alert.alerts === undefined) return [[...alert.matchers, ...scope.matchers]];
+  return exactScopes(
+    alert.alerts.filter((labels) => fitsLabels(accepts, scope.matchers, labels)),
+    firing,
+  );
+}
 
 const EVERY_ALERT: Choice = { label: "Every alert", matchers: [] };
 
-function equals(name: string, value: string): Matcher {
-  return { name, operator: "=", value };
+function everyNamed(name: string): Choice {
+  return { label: `Every ${name}, also later ones`, matchers: [equals("alertname", name)] };
 }
 
-function oneAlert(name: string): Choice {
-  return { label: `Only ${name}`, matchers: [equals("alertname", name)] };
+/** All of them together, then each. The key changes with the alerts, so that an open form cannot silence a new one. */
+function firingChoices(firing: readonly Labels[]): readonly Choice[] {
+  const exactly = (label: string, alerts: readonly Labels[]): Choice => ({
+    label,
+    key: `firing ${exactScopes(alerts, firing)
+      .map((scope) => JSON.stringify(scope))
+      .toSorted()
+      .join(" ")}`,
+    matchers: [],
+    alerts,
+  });
+  if (firing.length < 2) return firing.map((labels) => exactly("Only the alert that fires now", [labels]));
+  return [
+    exactly(`Only the ${firing.length} alerts that fire now`, firing),
+    ...firing
+      .slice(0, MAX_OPTIONS / 2)
+      .map((labels) => exactly(`Only ${describeDifference(labels, firing)}`, [labels])),
+  ];
 }
 
 function wholeCluster(cluster: string): Choice {
@@ -35,11 +78,8 @@ function wholeCluster(cluster: string): Choice {
 }
 
 function someNodes(cluster: string, nodes: readonly string[]): Choice {
-  const pattern = nodes.map((node) => node.replaceAll(/[\\^$.*+?()[\]{}|]/gu, String.raw`\$&`)).join("|");
-  const matcher: Matcher =
-    nodes.length === 1 ? equals("vault_node", nodes.join("")) : { name: "vault_node", operator: "=~", value: pattern };
   const label = `${nodes.length === 1 ? "Node" : "Nodes"} ${nodes.join(", ")} of ${cluster}`;
-  return { label, matchers: [equals("vault_cluster", cluster), matcher] };
+  return { label, matchers: [equals("vault_cluster", cluster), oneOf("vault_node", nodes)] };
 }
 
 /** An alert without a cluster may have a name that other teams use too, so all its labels must fit. */
@@ -53,22 +93,25 @@ function outsideClusters({ labels }: AlertFact): Choice {
 
 /** For a card's button. Preselects the narrowest options that cover the firing alerts, if there are such. */
 export function choicesForGroup(group: AlertGroup, maxMs: number): Choices {
-  const firing = group.alerts.filter(({ status }) => status === "firing");
-  const shownAlerts = { ...group, alerts: firing.length > 0 ? firing : group.alerts };
-  const names = valuesOf(shownAlerts, "alertname").map(oneAlert);
+  const active = group.alerts.filter(({ status }) => status === "firing");
+  const shownAlerts = { ...group, alerts: active.length > 0 ? active : group.alerts };
+  const firing = shownAlerts.alerts.map(({ labels }) => labels);
+  const exact = firingChoices(firing);
+  const names = valuesOf(shownAlerts, "alertname").map(everyNamed);
   const byCluster = Map.groupBy(shownAlerts.alerts, ({ labels }) => alertText(labels, "vault_cluster"));
-  const scopes = [...byCluster].map(([cluster, alerts]) => scopesOf(cluster, { ...group, alerts }));
+  const places = [...byCluster].map(([cluster, alerts]) => placesOf(cluster, { ...group, alerts }));
   return {
-    alert: field([...names, ...(byCluster.has(undefined) ? [] : [EVERY_ALERT])], only(names)),
+    alert: field([...exact, ...names, ...(byCluster.has(undefined) ? [] : [EVERY_ALERT])], exact[0]),
     scope: field(
-      scopes.flatMap(({ options }) => options),
-      only(scopes)?.first,
+      places.flatMap(({ options }) => options),
+      only(places)?.first,
     ),
     duration: durations(maxMs, undefined),
+    firing,
   };
 }
 
-function scopesOf(cluster: string | undefined, group: AlertGroup): Field<Choice> {
+function placesOf(cluster: string | undefined, group: AlertGroup): Field<Choice> {
   if (cluster === undefined) {
     const options = group.alerts.map(outsideClusters);
     return { options, first: only(options) };
@@ -84,12 +127,17 @@ function scopesOf(cluster: string | undefined, group: AlertGroup): Field<Choice>
   return isLegible ? { options: [all, whole, ...each], first: all } : { options: [whole, ...each], first: undefined };
 }
 
-type KnownNames = { readonly nodes: ReadonlyMap<string, readonly string[]>; readonly alerts: readonly string[] };
+type KnownNames = {
+  readonly nodes: ReadonlyMap<string, readonly string[]>;
+  readonly alerts: readonly string[];
+  readonly firing: readonly Labels[];
+};
+type Sources = Pick<Bot, "alerts" | "clusters" | "catalog"> & Pick<SilencingBot, "silencer">;
 type SilenceArguments = Partial<Record<"cluster" | "node" | "alert" | "duration", string>>;
 
 /** For `/vault silence [cluster] [node] [alert] [duration]`, in any order. A string (mrkdwn) says what is wrong. */
 export async function choicesForCommand(
-  bot: Pick<Bot, "alerts" | "clusters" | "catalog">,
+  bot: Sources,
   words: readonly string[],
   maxMs: number,
 ): Promise<Choices | string> {
@@ -107,29 +155,49 @@ export async function choicesForCommand(
     return `The cluster ${quoteArgument(cluster ?? "")} has no node ${quoteArgument(node ?? "")}.`;
   const named = clusters.map(([name]) => (node === undefined ? wholeCluster(name) : someNodes(name, [node])));
   const nodes = clusters.flatMap(([name, all]) => all.map((each) => someNodes(name, [each])));
-  const first = alert === undefined ? EVERY_ALERT : oneAlert(alert);
+  const firing = known.firing.filter(
+    (labels) =>
+      labels["alertname"] === alert && named.some(({ matchers }) => fitsLabels(bot.silencer.accepts, matchers, labels)),
+  );
+  const wanted = alert === undefined ? [] : [...firingChoices(firing), everyNamed(alert)];
+  const first = wanted[0] ?? (words.length === 0 ? undefined : EVERY_ALERT);
   return {
-    alert: field([first, EVERY_ALERT, ...known.alerts.map(oneAlert)], words.length === 0 ? undefined : first),
+    alert: field([...wanted, EVERY_ALERT, ...known.alerts.map(everyNamed)], first),
     scope: field([...named, ...nodes], only(named)),
     duration: durations(maxMs, milliseconds),
-    unseen: alert === undefined || known.alerts.includes(alert) ? undefined : alert,
+    firing,
   };
 }
 
 /** Stored alerts also name nodes that discovery no longer finds, and alerts that no runbook lists. */
-async function readKnownNames({
-  alerts,
-  clusters,
-  catalog,
-}: Pick<Bot, "alerts" | "clusters" | "catalog">): Promise<KnownNames> {
-  const labels = (await alerts.list()).flatMap((group) => group.alerts.map((alert) => alert.labels));
+async function readKnownNames({ alerts, clusters, catalog, silencer }: Sources): Promise<KnownNames> {
+  const [groups, rules, reported] = await Promise.all([
+    alerts.list(),
+    silencer.alertNames(),
+    silencer.alerts(ANY_ALERT).catch(() => undefined),
+  ]);
+  const stored = groups.flatMap((group) => group.alerts);
+  // Alertmanager also has the alerts that it sends only to the pager, but not those that sealwatch raises itself.
+  const unreported = stored.filter(
+    ({ status, own }) =>
+      status === "firing" && (reported === undefined || (own !== undefined && own.isJoined !== true)),
+  );
+  const firing = [...(reported ?? []), ...unreported]
+    .map((alert) => alert.labels)
+    .filter((each) => clusters.some(({ name }) => name === each["vault_cluster"]));
+  const labels = [...firing, ...stored.map((alert) => alert.labels)];
   const nodes = clusters.map(({ name, nodes: members }) => {
     const alerted = labels.flatMap((each) => (each["vault_cluster"] === name && alertText(each, "vault_node")) || []);
     return [name, [...new Set([...members.map((member) => member.name), ...alerted])]] as const;
   });
   const listed = [...catalog().values()].flatMap(({ runbook }) => runbook.alerts);
   const seen = labels.flatMap((each) => alertText(each, "alertname") ?? []);
-  return { nodes: new Map(nodes), alerts: [...new Set([...seen, ...listed])].toSorted() };
+  // The form has room for only some, so those that have fired come first.
+  return {
+    nodes: new Map(nodes),
+    alerts: [...new Set([...seen.toSorted(), ...[...listed, ...rules].toSorted()])],
+    firing,
+  };
 }
 
 function parseArguments(words: readonly string[], known: KnownNames): SilenceArguments | string {
@@ -143,8 +211,6 @@ function parseArguments(words: readonly string[], known: KnownNames): SilenceArg
       return name === undefined ? [] : [[kind, name] as [keyof SilenceArguments, string]];
     });
     if (parseDuration(word) !== undefined) readings.push(["duration", word]);
-    // The rules are in Prometheus, so an alert that never fired is not known here.
-    if (/^(?:Vault|Sealwatch)[A-Z]\w{1,60}$/u.test(word)) readings.push(["alert", word]);
     if (readings.length === 0)
       return `${quoteArgument(word)} is no cluster, node, alert or duration.${didYouMean(word, Object.values(names).flat())} ${USAGE}`;
     const [kind, name] = readings.find(([each]) => typed[each] === undefined) ?? [];
@@ -166,8 +232,15 @@ function durations(maxMs: number, typed: number | undefined): Choices["duration"
   return field(all.map(option), option(first));
 }
 
-function field<T extends { readonly label: string }>(options: readonly T[], first: T | undefined): Field<T> {
-  return { options: [...new Map(options.map((each) => [each.label, each])).values()].slice(0, MAX_OPTIONS), first };
+export function slackOption({ label, key = label }: Option): ReturnType<typeof optionOf> {
+  return { ...optionOf(key), text: optionOf(label).text };
+}
+
+function field<T extends Option>(options: readonly T[], first: T | undefined): Field<T> {
+  return {
+    options: [...new Map(options.map((each) => [each.key ?? each.label, each])).values()].slice(0, MAX_OPTIONS),
+    first,
+  };
 }
 
 function only<T>(all: readonly T[]): T | undefined {

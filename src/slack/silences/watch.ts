@@ -7,6 +7,7 @@ import {
   type SilenceNotice,
   type Silencer,
 } from "../../alerting/records/silences.ts";
+import { fitsLabels } from "../../alerting/records/silence-scope.ts";
 import type { MatcherPredicate, Silence } from "../../alerting/silence.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
@@ -102,7 +103,9 @@ function nextSilences(known: GroupSilences, { listed, alerts, now, accepts }: Re
     .filter(({ state }) => state === "active")
     .map((silence) => {
       const earlier = known.active.find(({ id }) => id === silence.id)?.hides ?? [];
-      const fitting = firing.filter(({ labels }) => fits(accepts, silence, labels)).map((alert) => alert.fingerprint);
+      const fitting = firing
+        .filter(({ labels }) => fitsLabels(accepts, silence.matchers, labels))
+        .map((alert) => alert.fingerprint);
       return { ...silence, hides: [...new Set([...earlier, ...fitting])] };
     })
     .filter(({ hides }) => hides.length > 0)
@@ -114,10 +117,6 @@ function nextSilences(known: GroupSilences, { listed, alerts, now, accepts }: Re
   });
   const ended = expiries.length === 0 ? known.ended : { ...known.ended, ...Object.fromEntries(expiries) };
   return { active, ended, isUnconfirmed: listed === undefined && active.length > 0 ? true : undefined };
-}
-
-function fits(accepts: MatcherPredicate, { matchers }: Silence, labels: AlertFact["labels"]): boolean {
-  return matchers.every((each) => accepts(each, Object.hasOwn(labels, each.name) ? (labels[each.name] ?? "") : ""));
 }
 
 /** Queues the notice for the channel, once. */
@@ -141,7 +140,7 @@ function concernsOurClusters(
   const onCluster = silence.matchers.filter(({ name }) => name === "vault_cluster");
   const allows = (cluster: string): boolean => onCluster.every((matcher) => accepts(matcher, cluster));
   if (!allows("") && clusters.some(({ name }) => allows(name))) return true;
-  return groups.some(({ alerts }) => alerts.some(({ labels }) => fits(accepts, silence, labels)));
+  return groups.some(({ alerts }) => alerts.some(({ labels }) => fitsLabels(accepts, silence.matchers, labels)));
 }
 
 /** Leaves out the silences of other teams that share the Alertmanager, and those that have expired. */

@@ -71,7 +71,12 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
     expect(made).toMatchObject({
       createdBy: "alice (Slack U0ALICE, via sealwatch)",
       comment: "new disk <!channel>",
-      matchers: [equal("alertname", "VaultNodeSealed"), equal("vault_cluster", "prod"), equal("vault_node", "vault-1")],
+      matchers: [
+        equal("alertname", "VaultNodeSealed"),
+        equal("vault_cluster", "prod"),
+        equal("vault_node", "vault-1"),
+        equal("severity", "critical"),
+      ],
     });
     const endsAt = Date.parse(made?.endsAt ?? "");
     expect(endsAt).toBeGreaterThanOrEqual(before + 2 * HOUR);
@@ -123,6 +128,31 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
     await fixture.end(other);
     const card = await fixture.card("VaultFollowerLagging", "the alerts shown are resolved", "*Silenced*");
     expect(card.text).toMatch(/^May still fire/u);
+  });
+
+  it("covers the mount that fired, and neither another mount nor a higher severity, also when repeated", async () => {
+    const base = { alertname: "VaultMountFailing", vault_cluster: "prod", severity: "warning" };
+    await fixture.fire({ ...base, mount: "database/test/" });
+    await as("alice").click((await fixture.card("VaultMountFailing", "*Firing*")).ts, ACTIONS.silence);
+    await submit("alice", { [BLOCKS.reason]: "test database" });
+    await fixture.card("VaultMountFailing", "*Silenced*");
+    await as("alice").slash(DEFAULT_COMMAND, "silence VaultMountFailing prod");
+    await submit("alice", { [BLOCKS.reason]: "test database" });
+    await waitForReply("alice", "is already silenced");
+
+    await fixture.fire(
+      { ...base, mount: "auth/kubernetes/" },
+      { ...base, mount: "database/test/", severity: "critical" },
+    );
+    const alerts = (await fixture.alertmanager.alerts()).filter(({ labels }) => labels["mount"] !== undefined);
+    expect(
+      alerts.map(({ labels, status }) => `${labels["mount"]} ${labels["severity"]} ${status.state}`).toSorted(),
+    ).toEqual([
+      "auth/kubernetes/ warning active",
+      "database/test/ critical active",
+      "database/test/ warning suppressed",
+    ]);
+    expect(await silencesOf("alertname=VaultMountFailing")).toHaveLength(1);
   });
 
   it("is made by the command, and listed with those of amtool but without another team's", async () => {

@@ -13,7 +13,13 @@ import { alertCard, alertMessages } from "../../../src/slack/render/alert-card.t
 import { fitMessage } from "../../../src/slack/render/limits.ts";
 import { formatMatchers } from "../../../src/slack/render/silences.ts";
 import { ACTIONS, BLOCKS } from "../../../src/slack/ids.ts";
-import { choicesForGroup, choicesForCommand, type Choices } from "../../../src/slack/silences/choices.ts";
+import {
+  choicesForGroup,
+  choicesForCommand,
+  scopesOf,
+  slackOption,
+  type Choices,
+} from "../../../src/slack/silences/choices.ts";
 import { storeSilences } from "../../../src/slack/silences/watch.ts";
 import { fakeBot } from "../fake-bot.ts";
 import { ALERT, alertGroup, GROUP_KEY, T0 } from "../timeline.ts";
@@ -36,14 +42,18 @@ function silenceOf(node: string, change: Partial<Silence> = {}): Silence {
 function open(role: Actor["role"] = "responder") {
   const { messages, records, outbox, inbox } = createMemoryStore();
   const held: Silence[] = [];
+  let made = 0;
   const time = { now: T0 + 5000 };
   const silencer: { -readonly [Key in keyof Silencer]: Silencer[Key] } = {
     list: async () => [...held],
-    create: async (wanted) => ({
-      outcome: "made",
-      id: `s${held.push({ ...wanted, id: `s${held.length + 1}`, state: "active" })}`,
-    }),
+    create: async (wanted) => {
+      const id = `s${(made += 1)}`;
+      held.push({ ...wanted, id, state: "active" });
+      return { outcome: "made", id };
+    },
     expire: async (id) => void held.splice(0, Infinity, ...held.filter((each) => each.id !== id)),
+    alerts: async () => [],
+    alertNames: async () => ["VaultDiskLow"],
     accepts: createMatcherPredicate(),
     close: () => {},
     maxMs: 24 * HOUR,
@@ -74,15 +84,18 @@ function open(role: Actor["role"] = "responder") {
   return { ...fake, bot, silencer, held, time, submit, card, notices };
 }
 
-const preselected = ({ alert, scope }: Choices): string | undefined =>
-  alert.first && scope.first && formatMatchers({ matchers: [...alert.first.matchers, ...scope.first.matchers] });
+function preselected(choices: Choices): string | undefined {
+  const [alert, scope] = [choices.alert.first, choices.scope.first];
+  const scopes = alert && scope && scopesOf({ alert, scope }, choices, createMatcherPredicate());
+  return scopes?.map((matchers) => formatMatchers({ matchers })).join(" | ");
+}
 
 describe("the form for a silence", () => {
   it.each<{ name: string; alerts: readonly AlertFact[]; matchers: string | undefined }>([
     {
       name: "only the nodes that fire, with no character of a name as a pattern",
       alerts: [onNode("a.b"), onNode("c"), { ...onNode("d"), status: "resolved" }],
-      matchers: '`alertname="VaultNodeSealed"` `vault_cluster="prod"` `vault_node=~"a\\.b|c"`',
+      matchers: '`alertname="VaultNodeSealed"` `vault_cluster="prod"` `vault_node=~"a\\.b|c"` `severity="page"`',
     },
     {
       name: "all the labels of an alert without a cluster",
@@ -90,7 +103,6 @@ describe("the form for a silence", () => {
       matchers: '`alertname="TargetDown"` `vault_cluster=""` `job="sealwatch"`',
     },
     { name: "nothing for two clusters", alerts: [ALERT, onNode("a", { vault_cluster: "eu" })], matchers: undefined },
-    { name: "nothing for two alerts", alerts: [ALERT, onNode("a", { alertname: "Other" })], matchers: undefined },
     { name: "nothing for more nodes than Slack shows", alerts: [ALERT, onNode("n".repeat(70))], matchers: undefined },
   ])("preselects $name", ({ alerts, matchers }) => {
     expect(preselected(choicesForGroup(alertGroup("firing", { alerts }), HOUR))).toBe(matchers);
@@ -100,6 +112,7 @@ describe("the form for a silence", () => {
     ["PROD", '`vault_cluster="prod"`'],
     ["2h vault-s0", '`vault_cluster="staging"` `vault_node="vault-s0"`'],
     ["VaultDiskLow prod", '`alertname="VaultDiskLow"` `vault_cluster="prod"`'],
+    ["VaultDiskLo prod", "Did you mean `VaultDiskLow`?"],
     ["prdo", "Did you mean `prod`?"],
     ["prod staging", "`staging` is one word too many"],
     ["prod vault-s0", "The cluster `prod` has no node `vault-s0`"],
@@ -108,6 +121,19 @@ describe("the form for a silence", () => {
   ])("parses the arguments %s", async (args, wanted) => {
     const choices = await choicesForCommand(open().bot, args.split(" "), 24 * HOUR);
     expect(typeof choices === "string" ? choices : preselected(choices)).toContain(wanted);
+  });
+
+  it("no longer offers the preselected alerts once another one has begun", () => {
+    const optionsFor = (...alerts: readonly AlertFact[]) =>
+      choicesForGroup(alertGroup("firing", { alerts }), HOUR).alert.options.map((each) => slackOption(each).value);
+    const [a, b, c] = ["a/", "b/", "c/"].map((mount) => onNode("vault-0", { mount })) as [
+      AlertFact,
+      AlertFact,
+      AlertFact,
+    ];
+
+    expect(optionsFor(a, c)).not.toContain(optionsFor(a, b)[0]);
+    expect(optionsFor(a, b).slice(1)).toContain(optionsFor(a)[0]);
   });
 
   it("opens before anything is read, and tells a viewer which role is needed", async () => {
@@ -119,12 +145,12 @@ describe("the form for a silence", () => {
 });
 
 describe("submitting the form", () => {
-  it("makes one silence of two forms at once, and another only if it lasts longer", async () => {
+  it("makes one silence of two forms at once, and replaces it with one that lasts longer", async () => {
     const { submit, held } = open();
     const [, second] = await Promise.all([submit("V1"), submit("V2")]);
     expect([held.length, second]).toEqual([1, expect.stringContaining("is already silenced")]);
     await submit("V3", { [BLOCKS.silenceDuration]: "4h" });
-    expect(held).toHaveLength(2);
+    expect(held).toMatchObject([{ endsAt: T0 + 5000 + 4 * HOUR }]);
   });
 
   it("makes one silence of one form, although the Alertmanager that is queried does not list it yet", async () => {
