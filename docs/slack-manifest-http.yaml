@@ -27,6 +27,7 @@ oauth_config:
       - chat:write
       - files:write
       - channels:history
+      - channels:read
       - users:read
 settings:
   event_subscriptions:

@@ -83,10 +83,9 @@ export async function openSlack(parts: SlackDependencies): Promise<SlackBot> {
     breakGlass: () => reloadable.config.current().access.breakGlass.enabled,
     match: (group, runbook) => matchGroup(group, reloadable.runbooks.current(), runbook),
     renderChart: async (chart) => await (await import("../slack/render/chart/render-chart.ts")).renderChart(chart),
-    postmortem: async (id) =>
-      await (
-        await import("./read-export.ts")
-      ).readExport({ ...core, config, env }, id, "postmortem", { withLogs: slack.quoteLogs !== false }),
+    quoteLogs: slack.quoteLogs,
+    postmortem: async (id, withLogs) =>
+      await (await import("./read-export.ts")).readExport({ ...core, config, env }, id, "postmortem", { withLogs }),
     clock: systemClock,
     timers: systemTimers,
     logger,

@@ -7,6 +7,7 @@ import { exportRun, exportText } from "../runs/export/export-file.ts";
 import { readImpact } from "../runs/export/impact.ts";
 import { exportMarkdown } from "../runs/export/markdown.ts";
 import { reportRun } from "../runs/export/report.ts";
+import { logMaskOf } from "../runs/screen/log-mask.ts";
 import type { ExportFormat } from "../web/sources.ts";
 import { openPrometheus } from "./open-prometheus.ts";
 import type { Core } from "./core.ts";
@@ -65,5 +66,7 @@ async function readPostmortem(
   const prometheus = config?.prometheus && openPrometheus(config.prometheus, { env }, silentLogger);
   const impact = await readImpact(prometheus, subject.cluster, windowOf(subject, now));
   prometheus?.close();
-  return draftPostmortem({ ...subject, ...audience, runs, conditions, impact, now });
+  const mask = audience.withLogs ? undefined : logMaskOf(runs.map(({ run }) => run));
+  const recorded = { ...subject, runs };
+  return draftPostmortem({ ...(mask?.(recorded) ?? recorded), ...audience, conditions, impact, now });
 }

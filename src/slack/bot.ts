@@ -13,6 +13,7 @@ import type { Runbook } from "../runbook/schema.ts";
 import type { GateTerms } from "../runs/engine/gate-terms.ts";
 import type { AlertStore, Inbox, MessageStore, Outbox, RecordStore, RunService } from "../runs/runner/ports.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
+import type { Audience } from "./audience.ts";
 import type { Insight } from "./insight.ts";
 import type { SlackObserver } from "./observer.ts";
 import type { OutgoingClient } from "./outgoing.ts";
@@ -23,6 +24,8 @@ import type { SlackRoute } from "./web-client.ts";
 /** The services available to every handler of a click, form, command or event. */
 export type Bot = Services & {
   readonly outgoing: OutgoingClient;
+  /** Must be consulted before log text is sent where others than the person who asked can read it. */
+  readonly audience: Audience;
   readonly observer: SlackObserver;
   readonly logger: Logger;
   /** The default channel for cards. */
@@ -65,7 +68,7 @@ type Services = {
   /** Why runs cannot be read or written at the moment; undefined if they can. */
   readonly whyNoRuns?: () => string | undefined;
   /** Drafts a post-mortem as Markdown; undefined if no run or incident has this id. */
-  readonly postmortem?: (id: string) => Promise<string | undefined>;
+  readonly postmortem?: (id: string, withLogs: boolean) => Promise<string | undefined>;
   /** The base of links to the web pages. */
   readonly externalUrl: string;
   readonly clock: Clock;
@@ -81,6 +84,8 @@ export type SlackBotOptions = Services & {
   /** Only the replica that holds this lock sends. */
   readonly lock: TimedLock;
   readonly timers: Timers;
+  /** With `false`, no channel and no person gets log text. */
+  readonly quoteLogs?: boolean | undefined;
   readonly observer?: SlackObserver;
   readonly logger?: Logger;
   /** The channel for a cluster's cards; default: `config.channel`. */

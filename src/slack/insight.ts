@@ -1,4 +1,5 @@
 import type { alertActionSelector } from "../diagnosis/advice/alert-action.ts";
+import type { withoutLogs } from "../diagnosis/logs/without-logs.ts";
 import type { BackupFacts } from "../diagnosis/views/backup-view.ts";
 import type { ClusterStatusView } from "../diagnosis/views/status-view.ts";
 import type { Timestamp } from "../lib/clock.ts";
@@ -41,6 +42,7 @@ export type Insight = {
   /** Whether an intentional seal has triggered the alert with these labels. */
   readonly isOfSeal?: (labels: Readonly<Record<string, string>>) => Promise<boolean>;
   readonly alertActionSelector?: typeof alertActionSelector;
+  readonly withoutLogs: typeof withoutLogs;
   readonly backups: () => Promise<readonly BackupFacts[]>;
   readonly leases: (cluster: string) => Promise<LeaseFacts>;
   readonly drills: () => Promise<readonly DrillFacts[]>;

@@ -2,7 +2,10 @@ import { z } from "zod";
 
 /** Slack leaves a field out or sends it as null, depending on where the person acted. */
 function optional<T>(schema: z.ZodType<T>) {
-  return schema.nullish().transform((value) => value ?? undefined).optional();
+  return schema
+    .nullish()
+    .transform((value) => value ?? undefined)
+    .optional();
 }
 
 const User = z.object({ id: z.string() });

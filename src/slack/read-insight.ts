@@ -80,6 +80,7 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
   return {
     cluster: async (name, how) => (await statusReaders(name)?.(how))?.view,
     alertActionSelector,
+    withoutLogs,
     notices: async (name) => operationSentences(await options.lastOperations?.(name), clock.now()),
     isOfSeal: async ({ alertname, vault_cluster: cluster = "", vault_node: named }) =>
       ALERTS_OF_A_SEAL.has(alertname) &&

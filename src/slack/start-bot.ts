@@ -6,6 +6,7 @@ import type { Secret } from "../lib/secret.ts";
 import type { AlertGroup, RunResponse, RunService } from "../runs/runner/ports.ts";
 import { offeredRunbooks } from "./actions/open-runbook.ts";
 import { approversOf, deputiesOf } from "./approvers.ts";
+import { createAudience } from "./audience.ts";
 import type { Bot, SlackBotConfig, SlackBotOptions } from "./bot.ts";
 import { createHomeUpdater, updateHome } from "./home/update-home.ts";
 import { listen } from "./interactions.ts";
@@ -114,6 +115,7 @@ function createBot(options: SlackBotOptions): Bot {
     logger,
     observer,
     outgoing: createOutgoing({ ...config, clock, observer, logger }),
+    audience: createAudience({ ...config, quoteLogs: options.quoteLogs, identify: options.identify, clock, logger }),
     channel,
     escalateTo: config.escalateTo,
     directMessages: config.directMessages,

@@ -3,11 +3,12 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { waitFor } from "../../src/demo/wait-for.ts";
+import { ACTIONS } from "../../src/slack/ids.ts";
 import { startDrill, type DrillFixture } from "../system/runbooks/drills/drill-fixture.ts";
 import { waitForRun } from "../system/runbooks/drills/run-drill.ts";
 import { describeWith } from "../support/real.ts";
 import { begin, giveUp } from "../support/slack-actions.ts";
-import { ACCESS } from "../support/slack-people.ts";
+import { ACCESS, PEOPLE } from "../support/slack-people.ts";
 
 const EXIT = "Error initializing storage: postgres://vault:hunter2@db/vault: tracer";
 
@@ -40,8 +41,19 @@ describeWith(["openbao"], "the line with which a node has exited (P18)", () => {
       .slice(from)
       .filter(({ text }) => text.includes(":wrench:"));
     const page = await get(`/runs/${id}`, "dave");
+    const card = fixture.slack
+      .messages()
+      .slice(from)
+      .find(({ threadTs }) => threadTs === undefined);
+    await fixture.slack.as(PEOPLE.dave).click(card?.ts ?? "", ACTIONS.details);
+    const details = await waitFor("the details", async () =>
+      fixture.slack
+        .views(PEOPLE.dave)
+        .map((view) => JSON.stringify(view))
+        .find((view) => view.includes(id)),
+    );
     await giveUp(fixture, loaded, "alice", { what: "abort", reason: "it was read" });
-    return { id, page, task: JSON.stringify(task), slack: sent() };
+    return { id, page, details, task: JSON.stringify(task), slack: sent() };
   }
 
   beforeAll(async () => {
@@ -78,6 +90,19 @@ describeWith(["openbao"], "the line with which a node has exited (P18)", () => {
       expect(text).not.toContain("hunter2");
     }
     expect([await get(`/runs/${id}`), await fixture.scrape(), fixture.log()].join(" ")).not.toContain("tracer");
+  });
+
+  it("stays out of a channel with a guest, and a person with a role sees it under Details", async () => {
+    fixture.slack.changeUser(PEOPLE.mallory, { account: "guest" });
+    await (
+      await fixture.stopApp()
+    )();
+    const { slack, details } = await runUntilTask();
+    fixture.slack.changeUser(PEOPLE.mallory, { account: "member" });
+
+    expect(slack).not.toContain("tracer");
+    expect(slack).toContain("has guests");
+    expect(details).toContain("tracer");
   });
 
   it("outlasts a restart, and stays out of Slack if the team says so", async () => {

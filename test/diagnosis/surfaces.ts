@@ -8,6 +8,7 @@ import type { Evaluation } from "../../src/diagnosis/evaluation/evaluate.ts";
 import { buildStatusView } from "../../src/diagnosis/views/status-view.ts";
 import type { Actor } from "../../src/people/access/person.ts";
 import { renderHome } from "../../src/slack/home/render-home.ts";
+import { withoutLogs } from "../../src/diagnosis/logs/without-logs.ts";
 import { createAlertActionReader } from "../../src/slack/publish/alert-actions.ts";
 import { alertCard } from "../../src/slack/render/alert-card.ts";
 import { clusterBrief } from "../../src/web/pages/cluster-brief.ts";
@@ -27,7 +28,7 @@ export function pages(evaluation: Evaluation, mayRead: boolean): Record<string, 
 export async function card(evaluation: Evaluation, runbook = "lost-peer"): Promise<string> {
   const group = alertGroup();
   const read = createAlertActionReader(
-    { cluster: async () => buildStatusView(evaluation), alertActionSelector },
+    { cluster: async () => buildStatusView(evaluation), alertActionSelector, withoutLogs },
     () => ({ runbook, inputs: {} }),
     { now: () => NOW },
   );

@@ -1,5 +1,6 @@
 import type { types } from "@slack/bolt";
 import { checkMessage, checkView } from "../../src/demo/slack/check/payload.ts";
+import { withoutLogs } from "../../src/diagnosis/logs/without-logs.ts";
 import type { ClusterStatusView } from "../../src/diagnosis/views/status-view.ts";
 import { createKeyedMutex } from "../../src/lib/keyed-mutex.ts";
 import type { Actor, Role } from "../../src/people/access/person.ts";
@@ -78,6 +79,7 @@ function insightOf(clusters: readonly VaultCluster[]): Insight {
     backups: async () => [],
     leases: async (cluster) => ({ cluster, at: T0, total: 12, irrevocable: 0, byMount: [], why: undefined }),
     drills: async () => [],
+    withoutLogs,
   };
 }
 
@@ -172,6 +174,7 @@ export function fakeBot(change: Overrides = {}, role?: Role): FakeBot {
     match: ({ key }) =>
       key === GROUP_KEY ? { runbook: runbook.id, inputs: { cluster: "prod", node: "vault-2" } } : undefined,
     identify: recorded("identify", role === undefined ? identify : bob),
+    audience: async () => undefined,
     serialize: createKeyedMutex().run,
     channel: CHANNEL,
     channelOf: () => CHANNEL,

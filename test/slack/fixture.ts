@@ -1,4 +1,5 @@
 import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../src/demo/slack/stand-in.ts";
+import { withoutLogs } from "../../src/diagnosis/logs/without-logs.ts";
 import type { LogFacts, Logger } from "../../src/lib/logger.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
@@ -43,6 +44,7 @@ export type BotFixture = AsyncDisposable & {
 /** Knows of clusters what it must and nothing else. */
 export const littleInsight: Insight = {
   cluster: async () => undefined,
+  withoutLogs,
   backups: async () => [],
   leases: async (cluster) => ({
     cluster,

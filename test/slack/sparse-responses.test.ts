@@ -41,6 +41,8 @@ describe("fields that Slack leaves out or sends as null", () => {
   it("do not spoil a click", () => {
     const click = { user: { id: "U1" }, trigger_id: "1", actions: [{ action_id: "a" }] };
 
-    expect(ClickBody.parse({ ...click, channel: null, response_url: null, view: null })).toEqual(ClickBody.parse(click));
+    expect(ClickBody.parse({ ...click, channel: null, response_url: null, view: null })).toEqual(
+      ClickBody.parse(click),
+    );
   });
 });

@@ -307,4 +307,3 @@ export function chartEvents(id: string, text = "▁▁▁▁▁▁▇▇"): read
     { type: "StepSucceeded", at: T0 + 2000, step: "latency", result: chartResult, text, by: undefined },
   ];
 }
-

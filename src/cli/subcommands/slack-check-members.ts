@@ -1,7 +1,7 @@
 import type { Config } from "../../config/schema.ts";
 import { channelOf, type Slack } from "../../config/sections/slack.ts";
 import { covers, NOBODY } from "../../people/access/person.ts";
-import type { SlackCheckResults } from "../../slack/setup/examine-slack.ts";
+import type { ApiResult, SlackCheckResults } from "../../slack/setup/examine-slack.ts";
 import { ok, problem, warning, type Verdict } from "../verdict.ts";
 
 type Settings = Pick<Config, "access" | "clusters"> & { readonly slack: Slack };
@@ -22,7 +22,7 @@ function evaluateChannel(channel: string, config: Settings, exam: SlackCheckResu
     if (!("needed" in members))
       return warning(`not checked: ${members.error}`, "correct the bot token or the channel, and run this check again");
     const advice = config.slack.directMessages === false ? MEMBERS_ONLY : "";
-    return ok(`not checked: to see who is outside the channel, add the optional scope ${members.needed}${advice}`);
+    return ok(`not checked: to see who is outside the channel, add the scope ${members.needed}${advice}`);
   }
   const { needed, unknown } = neededPeople(config, exam);
   const absent = needed.filter(({ id }) => !members.value.includes(id));
@@ -39,6 +39,22 @@ function evaluateChannel(channel: string, config: Settings, exam: SlackCheckResu
         `outside the channel: ${outside.join(", ")}${rest}`,
         "invite them: Slack does not notify them of mentions there",
       );
+}
+
+/** Says whether each channel that gets cards also gets log text. The result is keyed by channel id. */
+export function evaluateOutsiders(
+  { slack, clusters }: Settings,
+  exam: SlackCheckResults,
+): ReadonlyMap<string, Verdict> {
+  const channels = slack.quoteLogs === false ? [] : clusters.map(({ name }) => channelOf(slack, name));
+  const describe = (result: ApiResult<boolean> = { error: "no response", unclear: true }): string => {
+    if (!("value" in result)) return `hidden until sealwatch can tell who is in the channel: ${result.error}`;
+    return result.value
+      ? "hidden, because the channel has guests or is shared with another company"
+      : "shown, because the channel has no guests and is not shared with another company";
+  };
+  // Hiding is safe, and a missing scope or channel has a row of its own.
+  return new Map(channels.map((id) => [id, ok(describe(exam.outsiders.get(id)))]));
 }
 
 type Needed = {

@@ -22,7 +22,7 @@ import {
 import { EXIT, type Io } from "../io.ts";
 import type { Env } from "../settings.ts";
 import { ok, problem, totalLine, verdictLines, warning, type Level, type Verdict } from "../verdict.ts";
-import { evaluateMembers } from "./slack-check-members.ts";
+import { evaluateMembers, evaluateOutsiders } from "./slack-check-members.ts";
 
 export type SlackCheckOptions = { readonly env: Env; readonly json: boolean; readonly timeoutMs?: number };
 
@@ -32,7 +32,8 @@ export type Configured = Pick<Config, "access" | "clusters" | "externalUrl"> & {
 
 /** A row of `sealwatch slack check --json`. Scripts read it: keys may be added, but never renamed or removed. */
 export type CheckRow = {
-  readonly check: "token" | "scope" | "connection" | "channel" | "members" | "user-group" | "person" | "deletion";
+  readonly check:
+    "token" | "scope" | "connection" | "channel" | "members" | "log-text" | "user-group" | "person" | "deletion";
   readonly level: Level;
   /** A scope, a channel id or a person's name; null for the app as a whole. */
   readonly about: string | null;
@@ -111,6 +112,7 @@ function evaluate(config: Configured, exam: SlackCheckResults): readonly CheckRo
     ...evaluateConnection(config, exam),
     ...evaluateChannels(config, exam),
     ...[...evaluateMembers(config, exam)].map(([channel, verdict]) => checkRow("members", channel, verdict)),
+    ...[...evaluateOutsiders(config, exam)].map(([channel, verdict]) => checkRow("log-text", channel, verdict)),
     ...evaluateUserGroups(config, exam),
     ...evaluatePeople(config, exam),
     ...evaluateDeletionToken(exam),
@@ -169,8 +171,8 @@ export function evaluateScopes(
   const { scopes, enterpriseId } = holder.value;
   if (scopes === undefined)
     return [checkRow("scope", undefined, warning("Slack did not say which scopes the token has", "ask again later"))];
-  const wanted = SCOPES.filter((each) => each.token === token && each.isNeeded(needs) && !each.isForCheck).map(
-    (each) => (each.isEssential?.(needs, enterpriseId !== undefined) === true ? { ...each, spare: false } : each),
+  const wanted = SCOPES.filter((each) => each.token === token && each.isNeeded(needs)).map((each) =>
+    each.isEssential?.(needs, enterpriseId !== undefined) === true ? { ...each, spare: false } : each,
   );
   const known = new Set(SCOPES.filter((each) => each.token === token).map(({ scope }) => scope));
   const unneeded = scopes.filter((scope) => !known.has(scope));

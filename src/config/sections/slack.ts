@@ -38,7 +38,12 @@ export const Slack = z.strictObject({
     .describe(
       "Post critical problems, and callers that fail, without waiting for an alert; default: only without `alertmanager`. With it, this needs `alertmanager.api`.",
     ),
-  quoteLogs: z.boolean().optional().describe("Show lines of the nodes' logs, redacted; default: yes."),
+  quoteLogs: z
+    .boolean()
+    .optional()
+    .describe(
+      "Show redacted log lines, callers and paths, except in channels with guests or other companies; default: yes.",
+    ),
   directMessages: z
     .boolean()
     .optional()

@@ -1,5 +1,6 @@
 import type { types } from "@slack/bolt";
 import { covers, type Role } from "../../people/access/person.ts";
+import { logMaskOf } from "../../runs/screen/log-mask.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { helpOf } from "../../runs/screen/request.ts";
 import type { Bot } from "../bot.ts";
@@ -8,6 +9,7 @@ import { allQuotes } from "../render/log-quotes.ts";
 import { context, section } from "../render/content.ts";
 import { describeRequirement, isAwaitingApproval, planBlocks } from "../render/gate.ts";
 import { bold, code, cut, line, link, time } from "../render/mrkdwn.ts";
+import { requestBlocks } from "../render/questions.ts";
 import { describeRunStatus, pageOf } from "../render/run-status.ts";
 import { renderText } from "../render/runbook-text.ts";
 import { readPrefill } from "../render/start-button.ts";
@@ -33,6 +35,8 @@ export const showDetails = runModalButton({ title: "Details", role: "viewer", ve
           ...planBlocks(gate.plan),
           context(`plan ${code(gate.planHash.slice(0, 12))}`, `runbook ${code(gate.plan.runbookDigest.slice(0, 12))}`),
         ]),
+    // The channel may have got the request without its log text.
+    ...(run.status === "open" && logMaskOf([run]) !== undefined ? requestBlocks(run) : []),
     ...(clusterStatus === undefined ? [] : [section(describeCluster(clusterStatus)), ...allQuotes(clusterStatus)]),
     ...traceBlocks(run),
     context(

@@ -8,9 +8,13 @@ import type { AlertCard } from "../render/alert-card.ts";
 import { CLIENTS_RUNBOOK, hasChanges } from "../render/changes.ts";
 import type { MatchAlert } from "./match-alert.ts";
 
-export type AlertActionReader = (
-  group: AlertGroup,
-) => Promise<Pick<AlertCard, "next" | "recovery" | "changesOf"> & { readonly againAt?: Timestamp }>;
+export type AlertActionReader = (group: AlertGroup) => Promise<
+  Pick<AlertCard, "next" | "recovery" | "changesOf"> & {
+    /** `next` without log text. */
+    readonly plainNext?: AlertCard["next"];
+    readonly againAt?: Timestamp;
+  }
+>;
 
 /** The next action can change without a notification, so a card that may show one is rendered again this often. */
 const REFRESH_MS = 10_000;
@@ -21,7 +25,7 @@ const MAX_CARDS = 20;
 
 /** Finds the next action for an alert's card, if the alert corresponds to a problem of the diagnosis. */
 export function createAlertActionReader(
-  insight: Pick<Insight, "cluster" | "alertActionSelector">,
+  insight: Pick<Insight, "cluster" | "alertActionSelector" | "withoutLogs">,
   match: MatchAlert,
   clock: Clock,
 ): AlertActionReader {
@@ -44,7 +48,14 @@ export function createAlertActionReader(
     const againAt = clock.now() + REFRESH_MS;
     if (view === undefined || clock.now() - view.at > STALE_MS) return { againAt };
     const { next, recovery } = select(view);
-    return { next, recovery: match(group, recovery) && recovery, changesOf: offerChanges(view, next), againAt };
+    const plainNext = select(insight.withoutLogs(view)).next;
+    return {
+      next,
+      plainNext,
+      recovery: match(group, recovery) && recovery,
+      changesOf: offerChanges(view, next),
+      againAt,
+    };
   };
 }
 

@@ -115,7 +115,10 @@ function messageCalls(
         const message = { channel, ...fitted(form), ...QUIET, ...thread };
         const postWith = async (extras: object) =>
           await instrumented("chat.postMessage", async () => await client.chat.postMessage({ ...message, ...extras }));
-        return await withoutRefusedExtras(postWith, { metadata, reply_broadcast: threadTs === undefined ? undefined : broadcast });
+        return await withoutRefusedExtras(postWith, {
+          metadata,
+          reply_broadcast: threadTs === undefined ? undefined : broadcast,
+        });
       });
       return response.ts ?? "";
     },
@@ -143,7 +146,12 @@ function messageCalls(
 
 /** Slack's error codes that refuse an argument without which a post is still worth sending. */
 const EXTRAS = {
-  metadata: ["invalid_metadata_format", "invalid_metadata_schema", "metadata_must_be_sent_from_app", "metadata_too_large"],
+  metadata: [
+    "invalid_metadata_format",
+    "invalid_metadata_schema",
+    "metadata_must_be_sent_from_app",
+    "metadata_too_large",
+  ],
   reply_broadcast: ["cant_broadcast_message", "restricted_action_thread_only_channel", "restricted_action"],
 } as const;
 
@@ -156,7 +164,8 @@ async function withoutRefusedExtras<T>(
   } catch (error) {
     const failure = classifySlackError(error);
     const name = (["metadata", "reply_broadcast"] as const).find(
-      (each) => Boolean(extras[each]) && failure.kind === "refused" && EXTRAS[each].some((code) => code === failure.error),
+      (each) =>
+        Boolean(extras[each]) && failure.kind === "refused" && EXTRAS[each].some((code) => code === failure.error),
     );
     if (name === undefined) throw error;
     return await withoutRefusedExtras(post, { ...extras, [name]: undefined });

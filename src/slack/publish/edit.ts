@@ -2,14 +2,7 @@ import type { SentMessage } from "../../runs/runner/ports.ts";
 import type { Content, DesiredMessage } from "../render/content.ts";
 import { CLOSED_UNSEEN, closedDigest, digestOf, isInsteadOf, partial } from "./ledger.ts";
 import { sendWithFallback } from "./plainer-forms.ts";
-import {
-  isFormerChannel,
-  lookUp,
-  refusalOf,
-  writableThread,
-  type Sender,
-  type Thread,
-} from "./sender.ts";
+import { isFormerChannel, lookUp, refusalOf, writableThread, type Sender, type Thread } from "./sender.ts";
 
 export type PostedMessage = SentMessage & { readonly ts: string };
 

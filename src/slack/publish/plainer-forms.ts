@@ -30,7 +30,13 @@ export async function sendWithFallback<T>(
   { wanted, location, send }: SendRequest<T>,
 ): Promise<SentForm<T>> {
   const withImages = await attach(sender, wanted, location);
-  const forms = [...(withImages ? [withImages] : []), wanted, minimal(wanted), sentence(wanted), { text: REFUSED, blocks: [] }];
+  const forms = [
+    ...(withImages ? [withImages] : []),
+    wanted,
+    minimal(wanted),
+    sentence(wanted),
+    { text: REFUSED, blocks: [] },
+  ];
   const key = "key" in wanted ? wanted.key : wanted.text;
   let againMs = withImages?.againMs;
   let areImagesBarred = false;

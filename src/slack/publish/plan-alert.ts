@@ -11,13 +11,16 @@ import type {
   RunService,
   SentMessage,
 } from "../../runs/runner/ports.ts";
+import { withoutLogText } from "../../runs/screen/log-mask.ts";
 import { alertMessages, type AlertCard } from "../render/alert-card.ts";
 import { type DesiredMessage } from "../render/content.ts";
 import { earlierCard, firingAgain } from "../render/repeated-alert.ts";
+import type { Audience } from "../audience.ts";
 import { KEYS } from "../ids.ts";
 import type { Insight } from "../insight.ts";
 import { addedAlertMessages } from "./added-alerts.ts";
 import type { AlertActionReader } from "./alert-actions.ts";
+import { forAudience } from "./for-audience.ts";
 import type { Rank } from "./lanes.ts";
 import { isInsteadOf, type Records } from "./ledger.ts";
 import type { MatchAlert } from "./match-alert.ts";
@@ -33,6 +36,7 @@ export type AlertPlanner = {
   readonly insight?: Pick<Insight, "notices" | "isOfSeal">;
   readonly readAction?: AlertActionReader;
   readonly groups: RunGroups;
+  readonly audience: Audience;
   readonly match: MatchAlert;
   /** The runbook for an alert group, and others that also list it. */
   readonly offered: (group: AlertGroup) => Pick<AlertCard, "runbook" | "others" | "broken">;
@@ -58,10 +62,10 @@ export async function planAlert(planner: AlertPlanner, groupKey: string, at?: Ti
   const input = { group, id, records, silences, runs: await readRuns(planner, groupKey) };
   const card = records.get(KEYS.alertCard(id, group.incidentAt));
   const [notices, reopens] = await Promise.all([readNotices(planner, group), offersReopening(planner, group)]);
-  const { againAt, ...action } = (await planner.readAction?.(group)) ?? {};
-  const related = await readRelatedRuns(planner, group, { reopens, ...action });
-  const next = unlessEnded(action.next, [...input.runs, ...related]);
-  const current = await currentMessages(planner, input, { notices, reopens, related, ...action, next });
+  const { againAt, plainNext, ...action } = (await planner.readAction?.(group)) ?? {};
+  const related = (await readRelatedRuns(planner, group, { reopens, ...action })).map(withoutLogText);
+  const [next, plain] = [action.next, plainNext].map((each) => unlessEnded(each, [...input.runs, ...related]));
+  const current = await currentMessages(planner, input, { notices, reopens, related, ...action, next, plain });
   const severity = severityOf(group);
   const calls = await planMessages(planner.sender, {
     subject: `alert:${groupKey}`,
@@ -104,27 +108,36 @@ type AlertRenderInput = {
   readonly runs: readonly LoadedRun["run"][];
 };
 
+/** `plain` is `next` without log text. */
+type Intent = Pick<AlertCard, "notices" | "reopens" | "next" | "recovery" | "changesOf" | "related"> & {
+  readonly plain: AlertCard["next"];
+};
+
 /** The current card also lists open runs of earlier occurrences, to show that someone is working on it. */
 async function currentMessages(
-  { offered, externalUrl, sender, records: store }: AlertPlanner,
+  planner: AlertPlanner,
   input: AlertRenderInput,
-  intent: Pick<AlertCard, "notices" | "reopens" | "next" | "recovery" | "changesOf" | "related">,
+  { plain, ...intent }: Intent,
 ): Promise<readonly DesiredMessage[]> {
+  const { offered, externalUrl, sender, records: store, audience } = planner;
   const { group, id, records, silences } = input;
   // Leave out runs that ended before the alert fired again, so that their "Resolved" does not appear beside "Firing".
   const since = group.status === "firing" ? group.startsAt : 0;
   const runs = input.runs.filter(
     (run) => run.status === "open" || (findOccurrence(group, run.startedAt) === group && run.finishedAt >= since),
   );
-  const isKnown = records.has(KEYS.alertCard(id, group.incidentAt));
-  if (!isKnown && group.status === "resolved" && runs.length === 0) return [];
-  const card = { group, id, ...offered(group), runs, silences, ...intent, externalUrl };
+  const record = records.get(KEYS.alertCard(id, group.incidentAt));
+  if (record === undefined && group.status === "resolved" && runs.length === 0) return [];
+  const card = { group, id, ...offered(group), runs, silences, ...intent, next: plain, externalUrl };
   const again = firingAgainMessages(card, records);
   const added = await addedAlertMessages(store, sender.ledger, card);
   // Post the reply "fires again" before editing the card. Only the card's resolved state shows that the reply is still
   // due.
   if (again.some(({ key }) => records.get(key)?.ts === undefined)) return again;
-  return [...again, ...alertMessages(card), ...added];
+  const versions = { quoting: alertMessages({ ...card, next: intent.next }), plain: alertMessages(card) };
+  const channels = [threadOf(planner, group, undefined).location.channel, record?.channel ?? []].flat();
+  const pointer = "`/vault status` shows them to people with a role.";
+  return [...again, ...(await forAudience(versions, { audience, channels, pointer })), ...added];
 }
 
 /** Earlier cards are only edited: one that was never sent, or was deleted, is not posted. */
@@ -160,7 +173,7 @@ function firingAgainMessages(alertCard: AlertCard, records: Records): readonly D
   return [{ ...firingAgain(alertCard), key, mode: "once", urgent: true, broadcast: true }];
 }
 
-/** Newest first. A run that cannot be read is left off the card. */
+/** Newest first, and without log text. A run that cannot be read is left off the card. */
 async function readRuns({ runs, groups, sender }: AlertPlanner, key: string): Promise<readonly LoadedRun["run"][]> {
   const ids = await groups.runsOf(key);
   const loaded = await Promise.all(
@@ -173,7 +186,7 @@ async function readRuns({ runs, groups, sender }: AlertPlanner, key: string): Pr
       }
     }),
   );
-  return loaded.flatMap((held) => (held === undefined ? [] : [held.run])).toReversed();
+  return loaded.flatMap((held) => (held === undefined ? [] : [withoutLogText(held.run)])).toReversed();
 }
 
 /** Worst first. The empty entry is the position of any severity that is not listed. */

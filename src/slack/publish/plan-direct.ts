@@ -1,5 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { SentMessage } from "../../runs/runner/ports.ts";
+import type { Audience } from "../audience.ts";
 import { KEYS } from "../ids.ts";
 import type { Content, DesiredMessage } from "../render/content.ts";
 import { isMemberId } from "../render/mrkdwn.ts";
@@ -18,6 +19,7 @@ type DirectMessages = {
   readonly wanted: readonly DesiredMessage[];
   readonly records: Records;
   readonly now: Timestamp;
+  readonly audience: Audience;
   readonly render: (text: string, about: SentMessage | undefined) => Promise<Content>;
 };
 
@@ -26,7 +28,7 @@ type DirectMessages = {
  */
 export function planDirect(
   sender: Sender,
-  { isOff, wanted, records, now, render }: DirectMessages,
+  { isOff, wanted, records, now, audience, render }: DirectMessages,
 ): readonly SlackCall[] {
   if (isOff) return [];
   return wanted.flatMap(({ key, direct }) => {
@@ -36,8 +38,11 @@ export function planDirect(
       .filter((member) => isMemberId(member) && !records.has(KEYS.direct(key, member)))
       .map((member): SlackCall => {
         const id = KEYS.direct(key, member);
-        const send = async (): Promise<void> =>
-          await sendDirect(sender, id, member, await render(direct.text, records.get(direct.about ?? key)));
+        const send = async (): Promise<void> => {
+          const { text, quoting = text, about = key } = direct;
+          const mayQuote = quoting !== text && (await audience(member)) === undefined;
+          await sendDirect(sender, id, member, await render(mayQuote ? quoting : text, records.get(about)));
+        };
         return { id, lane: postLane(member), rank: 0, order: 0, notBefore: 0, send };
       });
   });

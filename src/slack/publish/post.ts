@@ -6,14 +6,7 @@ import { MAX, textSum } from "../render/limits.ts";
 import { classifySlackError } from "../web-client.ts";
 import { digestOf, partial } from "./ledger.ts";
 import { sendWithFallback, type SentForm } from "./plainer-forms.ts";
-import {
-  isFormerChannel,
-  lookUp,
-  refusalOf,
-  writableThread,
-  type Sender,
-  type Thread,
-} from "./sender.ts";
+import { isFormerChannel, lookUp, refusalOf, writableThread, type Sender, type Thread } from "./sender.ts";
 
 type PostRequest = { readonly batch: readonly DesiredMessage[]; readonly thread: Thread };
 

@@ -11,6 +11,7 @@ import type {
   RecordStore,
   RunService,
 } from "../../runs/runner/ports.ts";
+import type { Audience } from "../audience.ts";
 import type { AlertCard } from "../render/alert-card.ts";
 import type { Insight } from "../insight.ts";
 import type { OutgoingClient } from "../outgoing.ts";
@@ -24,9 +25,10 @@ import type { MatchAlert } from "./match-alert.ts";
 import { UP_TO_DATE, type Plan } from "./plan.ts";
 import { createRunGroups, planAlert, type AlertPlanner } from "./plan-alert.ts";
 import { planConfigNotice } from "./plan-config-notice.ts";
-import { createFacts, planRun, type RunRenderOptions, type RunPlanner } from "./plan-run.ts";
+import { planRun, type RunPlanner } from "./plan-run.ts";
 import { planSilenceNotice } from "./plan-silence.ts";
 import { createAlertRefresher } from "./related-runs.ts";
+import { createFacts, type RunRenderOptions } from "./render-run.ts";
 import { serveTerms, type Term } from "./sender-lock.ts";
 import { planRefusal, watchRefusals } from "./watch-refusals.ts";
 
@@ -56,7 +58,7 @@ export type PublisherStatus = {
   readonly isSender: boolean;
 };
 
-export type PublisherOptions = Omit<RunRenderOptions, "facts" | "permalink"> & {
+export type PublisherOptions = Omit<RunRenderOptions, "facts" | "permalink" | "insight"> & {
   readonly outgoing: Pick<OutgoingClient, "post" | "update" | "direct" | "findKeys" | "whoAmI" | "permalink">;
   readonly runs: Pick<RunService, "get" | "list" | "summaries" | "subscribe">;
   readonly alerts: AlertStore;
@@ -64,7 +66,8 @@ export type PublisherOptions = Omit<RunRenderOptions, "facts" | "permalink"> & {
   readonly records: RecordStore;
   readonly outbox: Outbox;
   readonly lock: TimedLock;
-  readonly insight: Pick<Insight, "cluster" | "notices" | "isOfSeal" | "alertActionSelector">;
+  readonly insight: Pick<Insight, "cluster" | "notices" | "isOfSeal" | "alertActionSelector" | "withoutLogs">;
+  readonly audience: Audience;
   readonly match: MatchAlert;
   /** The runbook for an alert group, and others that also list it. */
   readonly offered: (group: AlertGroup) => Required<Pick<AlertCard, "runbook" | "others">>;

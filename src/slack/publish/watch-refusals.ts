@@ -9,7 +9,7 @@ import { fromRecord, isRecent, refusalLine, toRecord, type ChannelRefusal } from
 import { classifySlackError } from "../web-client.ts";
 import { planMessages, UP_TO_DATE, type Plan } from "./plan.ts";
 import type { AlertPlanner } from "./plan-alert.ts";
-import type { RunRenderOptions } from "./plan-run.ts";
+import type { RunRenderOptions } from "./render-run.ts";
 import { refusalOf, type Sender } from "./sender.ts";
 
 type Dependencies = Pick<Sender, "outgoing" | "logger"> & {

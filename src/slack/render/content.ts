@@ -38,6 +38,8 @@ export type DirectMessage = {
   readonly to: readonly string[];
   /** One sentence of mrkdwn. The runbook, the cluster and the links are added. */
   readonly text: string;
+  /** Replaces `text` for a person who may see log text. */
+  readonly quoting?: string | undefined;
   /** The key of the message to link to; default: the one that has this. */
   readonly about?: string;
 };

@@ -1,6 +1,7 @@
 import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
-import { section, type Block } from "./content.ts";
+import type { LogRestriction } from "../audience.ts";
+import { context, section, type Block } from "./content.ts";
 import { code, cut, line } from "./mrkdwn.ts";
 
 export function quoteLines(quotes: readonly LogQuote[] = []): readonly string[] {
@@ -29,4 +30,19 @@ export function allQuotes({ logQuotes }: Pick<ClusterStatusView, "logQuotes">): 
 
 export function quoteBlocks(quotes: readonly LogQuote[] | undefined): readonly Block[] {
   return quoteLines(quotes).map(section);
+}
+
+const RESTRICTIONS: Readonly<Record<LogRestriction, string>> = {
+  outsiders: "this channel has guests or is shared with another company",
+  unknown: "sealwatch cannot tell who is in this channel",
+  off: "`slack.quoteLogs` is false",
+};
+
+export function describeRestriction(restriction: LogRestriction): string {
+  return `Log lines, callers and paths are hidden, because ${RESTRICTIONS[restriction]}.`;
+}
+
+/** `pointer` says where else in Slack a person with a role sees them. */
+export function hiddenLogsNote(restriction: LogRestriction, pointer: string): Block {
+  return context(`:lock: ${describeRestriction(restriction)} ${restriction === "off" ? "" : pointer}`.trim());
 }

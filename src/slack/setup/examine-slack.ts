@@ -4,6 +4,7 @@ import { toFailure, type Failure } from "../../lib/failure.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { SlackAccount } from "../../people/access/sources.ts";
+import { createOutsiderCheck, listMembers } from "../audience.ts";
 import { createSlackDirectory } from "../user-groups.ts";
 import { createWebClient, classifySlackError, type SlackRoute } from "../web-client.ts";
 
@@ -35,6 +36,8 @@ export type SlackCheckResults = {
   readonly channels: ReadonlyMap<string, ApiResult<undefined>>;
   /** Member ids, by channel. */
   readonly members: ReadonlyMap<string, ApiResult<readonly string[]>>;
+  /** Whether it has guests or other companies, by channel. */
+  readonly outsiders: ReadonlyMap<string, ApiResult<boolean>>;
   readonly userGroups: ReadonlyMap<string, DirectoryResult<readonly string[]>>;
   readonly people: ReadonlyMap<string, DirectoryResult<SlackAccount>>;
   /** Undefined without a deletion token. */
@@ -68,11 +71,14 @@ export async function examineSlack(options: SlackCheckOptions): Promise<SlackChe
     appToken === undefined ? undefined : openConnection(open(appToken)),
     deletionToken === undefined ? undefined : readHolder(open(deletionToken)),
     eachOf(options.channels, async (id) => await readChannel(client, id)),
-    eachOf(options.channels, async (id) => await readMembers(client, id)),
+    eachOf(options.channels, async (id) => await tryApi(async () => await listMembers(client, id))),
     eachOf(options.userGroups, async (group) => await tryDirectory(async () => await directory.members(group))),
     eachOf(options.people, async (id) => await tryDirectory(async () => await directory.account(id))),
   ]);
-  return { bot, connection, deletion, channels, members, userGroups, people };
+  // These come last, so that a large channel does not use up the rate limit that the people's accounts need.
+  const hasOutsiders = createOutsiderCheck({ ...options, timeoutMs, logger: silentLogger, clock: { now: () => 0 } });
+  const outsiders = await eachOf(options.channels, async (id) => await tryApi(async () => await hasOutsiders(id)));
+  return { bot, connection, deletion, channels, members, outsiders, userGroups, people };
 }
 
 const Holder = z.object({
@@ -113,15 +119,6 @@ async function readChannel(client: webApi.WebClient, channel: string): Promise<A
   return await tryApi(async () => {
     await client.conversations.history({ channel, latest: "1", limit: 1 });
     return undefined;
-  });
-}
-
-async function readMembers(client: webApi.WebClient, channel: string): Promise<ApiResult<readonly string[]>> {
-  return await tryApi(async () => {
-    const members: string[] = [];
-    for await (const page of client.paginate("conversations.members", { channel, limit: 500 }))
-      members.push(...z.object({ members: z.array(z.string()) }).parse(page).members);
-    return members;
   });
 }
 

@@ -76,8 +76,6 @@ export type ScopeRequirement = {
   readonly without: string;
   /** True if sealwatch can work without it. */
   readonly spare: boolean;
-  /** Only `slack check` uses it, so the manifest leaves it out, and its absence is no warning. */
-  readonly isForCheck?: true;
   /** The cases in which it is required although it is `spare`. */
   readonly isEssential?: (needs: SlackRequirements, isGrid: boolean) => boolean;
   /** When it is needed, for the manual. */
@@ -135,21 +133,19 @@ export const SCOPES: readonly ScopeRequirement[] = [
   {
     scope: "channels:read",
     token: "bot",
-    why: "`slack check` names people outside a public channel",
-    without: "that is not checked",
+    why: "whether a public channel has guests or other companies, and who is outside it",
+    without: "public channels get no log lines, callers or paths",
     spare: true,
-    isForCheck: true,
-    when: "optional, added by hand",
+    when: "public channels",
     isNeeded: ({ channels }) => channels !== "private",
   },
   {
     scope: "groups:read",
     token: "bot",
-    why: "`slack check` names people outside a private channel",
-    without: "that is not checked",
+    why: "the same for a private channel",
+    without: "private channels get no log lines, callers or paths",
     spare: true,
-    isForCheck: true,
-    when: "optional, added by hand",
+    when: "private channels",
     isNeeded: ({ channels }) => channels !== "public",
   },
   {
@@ -166,7 +162,7 @@ export const SCOPES: readonly ScopeRequirement[] = [
     token: "bot",
     why: "whether an account is deactivated, a bot's, a guest's or another company's",
     without:
-      "user groups give no role, colleagues of other Enterprise Grid workspaces are refused, and gates mention deactivated accounts",
+      "user groups give no role, colleagues of other Enterprise Grid workspaces are refused, gates mention deactivated accounts, and channels get no log lines",
     spare: true,
     isEssential: ({ userGroups }, isGrid) => userGroups || isGrid,
     when: "always",
@@ -222,7 +218,5 @@ export const EVENTS: readonly EventRequirement[] = [
 ];
 
 export function scopesFor(needs: SlackRequirements, token: SlackTokenKind): readonly string[] {
-  return SCOPES.filter((each) => each.token === token && each.isNeeded(needs) && !each.isForCheck).map(
-    ({ scope }) => scope,
-  );
+  return SCOPES.filter((each) => each.token === token && each.isNeeded(needs)).map(({ scope }) => scope);
 }

@@ -33,11 +33,11 @@ it("warns of approvers, key holders and escalateTo outside the channel, and name
   expect(seen).not.toContain("alice");
 });
 
-it("fails for people outside the channel if direct messages are off, and demands no scope for that", async () => {
+it("fails for people outside the channel if direct messages are off", async () => {
   const off = { directMessages: false };
   expect(await check([], undefined, off)).toMatchObject({ code: 1, faults: 1 });
   expect(await check(IDS, undefined, off)).toMatchObject({ code: 0, faults: 0 });
-  expect(await check([], RELEASED_SCOPES, off)).toMatchObject({ code: 0, faults: 0 });
+  expect(await check([], RELEASED_SCOPES, off)).toMatchObject({ code: 0, faults: 1 });
 });
 
 it("finds them on a large channel's last page", async () => {
@@ -45,9 +45,21 @@ it("finds them on a large channel's last page", async () => {
   expect(await check([...crowd, ...IDS])).toMatchObject({ code: 0, faults: 0, seen: expect.stringMatching(/^no /u) });
 });
 
-it("neither fails nor warns without the optional scope", async () => {
+it("warns once, and does not fail, without the scope to read the members", async () => {
   const seen = expect.stringMatching(/^not checked.*channels:read/u);
-  expect(await check([], RELEASED_SCOPES)).toEqual({ code: 0, faults: 0, seen });
+  expect(await check([], RELEASED_SCOPES)).toEqual({ code: 0, faults: 1, seen });
+});
+
+it.each([
+  { account: "member", seen: /^shown/u },
+  { account: "guest", seen: /^hidden/u },
+] as const)("says whether a channel with a $account gets log text", async ({ account, seen }) => {
+  await using files = await startSlackFiles({});
+  files.workspace.changeUser("U0BOB", { account });
+
+  const rows = JSON.parse((await files.run("check", "--json")).out) as readonly CheckRow[];
+
+  expect(rows.find((row) => row.check === "log-text")?.seen).toMatch(seen);
 });
 
 it("does not call the members fine if Slack refuses to list them", async () => {

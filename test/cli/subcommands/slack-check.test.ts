@@ -7,7 +7,7 @@ import { call } from "../captured-io.ts";
 import { PEOPLE, startSlackFiles } from "../slack-files.ts";
 import { textLike } from "../../support/text-matchers.ts";
 
-const PLAIN = ["commands", "chat:write", "files:write", "channels:history", "users:read"];
+const PLAIN = ["commands", "chat:write", "files:write", "channels:history", "channels:read", "users:read"];
 const GROUPS = [{ name: "approvers", role: "approver", slackUserGroup: "S0APPROVERS" }];
 const MEMBERS = { id: "S0APPROVERS", handle: "approvers", users: ["U0BOB"] };
 
@@ -44,6 +44,7 @@ describe("sealwatch slack check", () => {
       "apps.connections.open",
       "auth.test",
       "conversations.history",
+      "conversations.info",
       "conversations.members",
       "users.info",
     ]);

@@ -24,7 +24,9 @@ describe("sealwatch slack manifest", () => {
     const { code, read } = await manifest({ slack: SLACK });
     expect(code).toBe(0);
     const { oauth_config: auth, settings } = read();
-    expect(auth.scopes).toEqual({ bot: ["commands", "chat:write", "files:write", "channels:history", "users:read"] });
+    expect(auth.scopes).toEqual({
+      bot: ["commands", "chat:write", "files:write", "channels:history", "channels:read", "users:read"],
+    });
     expect(settings.event_subscriptions.bot_events).toEqual([
       "app_home_opened",
       "app_uninstalled",
@@ -47,7 +49,7 @@ describe("sealwatch slack manifest", () => {
     const { read } = await manifest({ slack, access: { groups } }, "--channels", "private");
     const { oauth_config: auth, settings } = read();
     expect(auth.scopes).toEqual({
-      bot: ["commands", "chat:write", "files:write", "groups:history", "usergroups:read", "users:read"],
+      bot: ["commands", "chat:write", "files:write", "groups:history", "groups:read", "usergroups:read", "users:read"],
       user: ["chat:write"],
     });
     expect(settings.event_subscriptions.bot_events).toEqual(

@@ -114,6 +114,7 @@ export async function openPublisherFixture(change: PressOptions = {}): Promise<P
         others: [],
       }),
       channelOf: () => CHANNEL,
+      audience: async () => undefined,
       approversOf: async (run) =>
         approversWithIds(...["U0ALICE", "U0BOB"].filter((id) => id !== `U0${run.startedBy.name.toUpperCase()}`)),
       externalUrl: "https://sealwatch.example",

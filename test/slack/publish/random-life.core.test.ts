@@ -6,7 +6,7 @@ import { silentLogger } from "../../../src/lib/logger.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { KEYS } from "../../../src/slack/ids.ts";
 import { fitted } from "../../../src/slack/publish/create-outgoing.ts";
-import { renderRun } from "../../../src/slack/publish/plan-run.ts";
+import { renderRun } from "../../../src/slack/publish/render-run.ts";
 import type { Publisher } from "../../../src/slack/publish/publisher.ts";
 import { approversWithIds } from "../render/render.ts";
 import {
@@ -176,6 +176,7 @@ async function wantedOf(fixture: PublisherFixture, id: string) {
     steps: "classic" as const,
     approversOf: async () => approversWithIds("U0BOB"),
     facts: async () => undefined,
+    insight: littleInsight,
     waits: { remindAfterMs: 5 * 60_000, escalateAfterMs: 15 * 60_000, escalateTo: undefined },
     permalink: fixture.outgoing.permalink,
     clock,

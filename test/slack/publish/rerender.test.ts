@@ -4,7 +4,7 @@ import type { ClusterStatusView } from "../../../src/diagnosis/views/status-view
 import { textOf as rendered } from "../render/render.ts";
 import { alertGroup, attempted, manualBegun, started, T0 } from "../timeline.ts";
 import { SEALED, WELL } from "../status-views.ts";
-import { textOf } from "../fixture.ts";
+import { textOf, littleInsight } from "../fixture.ts";
 import { openPublisherFixture } from "./publisher-fixture.ts";
 
 it("re-renders the card when the cluster changes without an event of the run, and only then", async () => {
@@ -28,7 +28,11 @@ it("takes the command off an alert's card once it no longer applies, without a n
   await using fixture = await openPublisherFixture({ still: true });
   let view = SEALED;
   fixture.publisher = fixture.another({
-    insight: { alertActionSelector, cluster: async () => ({ ...view, at: fixture.time.clock.now() }) },
+    insight: {
+      ...littleInsight,
+      alertActionSelector,
+      cluster: async () => ({ ...view, at: fixture.time.clock.now() }),
+    },
   });
   fixture.publisher.start();
   await fixture.alerts.put(alertGroup());

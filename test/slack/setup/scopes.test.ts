@@ -36,6 +36,7 @@ describe("the scopes", () => {
       "chat:write",
       "files:write",
       "channels:history",
+      "channels:read",
       "users:read",
     ]);
     expect(scopesFor(PLAIN, "app")).toEqual(["connections:write"]);

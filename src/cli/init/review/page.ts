@@ -52,7 +52,7 @@ function slackSection(config: Config): string {
     : "alert that has a runbook, page or ticket";
   return bullets([
     `The channel ${code(slack.channel)} gets a card for each ${alerts}, and for each run with its approvals.`,
-    "Everyone in the channel sees node names, versions and results. They also see redacted lines of the servers' logs, and the names and paths of failing callers; `slack.quoteLogs: false` turns those quotes off.",
+    "Everyone in the channel sees node names, versions and results. If the channel has no guests and is not shared with another company, they also see redacted lines of the servers' logs, and the names and paths of failing callers; `slack.quoteLogs: false` turns those quotes off.",
     "sealwatch sends no token, key share or secret's value. It reads the channel's messages to notice pasted secrets, and stores none of them.",
     slack.directMessages === false
       ? "People who must act are mentioned in the channel. Direct messages are off."

@@ -3,7 +3,8 @@ import type { StandInApp, StandInUser, StandInUserGroup } from "../workspace.ts"
 import { isErrorResponse, ok, refuse, type Method, type MethodContext, type ErrorResponse } from "./method.ts";
 
 export const userInfo: Method = ({ workspace, app }, args) => {
-  const user = workspace.users.find((held) => held.id === textAt(args, "user"));
+  const own: StandInUser = { id: app.userId, name: "sealwatch", account: "bot" };
+  const user = [...workspace.users, own].find((held) => held.id === textAt(args, "user"));
   if (user === undefined) return refuse("user_not_found");
   return ok({ user: wireAccount(user, app) });
 };

@@ -8,6 +8,7 @@ import { ACTIONS } from "../../../../src/slack/ids.ts";
 import { every } from "../../outages/application.ts";
 import { allow, createEnvironment, PASSWORD, withAuditLogs } from "../../outages/client-environment.ts";
 import { readCard, readPage } from "../../outages/client-screens.ts";
+import { CHANNEL } from "../../../support/program/install.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { PEOPLE } from "../../../support/slack-people.ts";
 import { startDrill } from "./drill-fixture.ts";
@@ -127,6 +128,36 @@ describeOnBoth(["vault", "openbao", "postgresql"], "runbooks with the audit log"
     ]);
     expect(pages.map((page) => page.includes("ledger"))).toEqual([true, true, false]);
     expect(pages[0]).not.toContain(PASSWORD);
+  });
+
+  it("names no caller or path in a channel of another company, and gives them to a person with a role", async () => {
+    const { slack } = fixture;
+    const sent = () =>
+      JSON.stringify([slack.messages(), slack.files().map(({ bytes }) => Buffer.from(bytes).toString())]);
+    slack.setChannel({ id: CHANNEL, name: "vault", external: true });
+    await slack.waitForMessage(({ blocks }) => JSON.stringify(blocks).includes("another company"), 60_000);
+    const fix = async (moment) => {
+      await waitForTask("sealwatch why");
+      const card = slack.messages().findLast(({ blocks }) => JSON.stringify(blocks).includes(ACTIONS.takeOver));
+      await slack.as(PEOPLE.dave).click(card.ts, ACTIONS.details);
+      const details = () => JSON.stringify(slack.views(PEOPLE.dave));
+      await waitFor("the command", async () => /undelete\/checkout/u.exec(details())?.[0]);
+      expect(await fixture.terminal("why", "--cluster", "prod")).toMatch(/undelete\/checkout/u);
+      expect(sent()).not.toMatch(new RegExp(CALLERS.join("|"), "u"));
+      await abortedBy("alice")(moment);
+    };
+    await runDrill(
+      fixture,
+      { command: "runbook clients-failing prod alert=VaultClientErrors mount=secret/" },
+      { fix_caller: fix },
+    );
+    const end = await slack.waitForMessage(({ blocks }) => JSON.stringify(blocks).includes(ACTIONS.postmortem), 30_000);
+    await slack.as(PEOPLE.dave).click(end.ts, ACTIONS.postmortem);
+    await waitFor("the draft", async () => slack.files().find(({ name }) => name.endsWith("postmortem.md")));
+
+    expect(sent()).not.toMatch(new RegExp(CALLERS.join("|"), "u"));
+    slack.setChannel({ id: CHANNEL, name: "vault" });
+    await slack.waitForMessage(({ blocks }) => JSON.stringify(blocks).includes("checkout"), 60_000);
   });
 
   it("undeletes the secret that the alert is about, although a policy fails at the same mount", async () => {
