@@ -33,6 +33,14 @@ tests:
     inputs: { connection: ordres }
     expect: { reaches: [settings], neverReaches: [unwell], outcome: stopped, says: ["`bao list database/config`"] }
 
+  - name: the policy may not read connections
+    cluster: { faults: [{ deny: reading }] }
+    expect:
+      reaches: [unread]
+      failures: [{ step: settings, reason: denied }]
+      outcome: stopped
+      says: ["`readDatabaseConnections: true`"]
+
   - name: the URL holds the password
     cluster: { faults: [{ database: password in url }] }
     expect: { reaches: [settings], outcome: stopped, says: [Put both templates into the URL] }

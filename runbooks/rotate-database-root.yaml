@@ -49,6 +49,7 @@ steps:
     title: Is the connection safe to rotate?
     check: vault.database-connection
     with: &connection { mount: "${inputs.mount}", connection: "${inputs.connection}" }
+    onFailure: continue
     expect: result.found && result.templated && result.verifies && result.shared.size() == 0
     otherwise:
       finish: stopped
@@ -75,6 +76,15 @@ steps:
             ${program} write -address=${leader.address} ${config} verify_connection=true
             ```
           offer: self
+  - id: unread
+    title: The connection could not be read
+    unless: settings
+    say: >-
+      Nothing was changed. By default, sealwatch may not read database connections, because a URL may hold a password.
+      If permission was denied, set `readDatabaseConnections: true` on the cluster, and write the output of
+      `sealwatch policy` to Vault again. Then start this runbook again.
+    offer: self
+    finish: stopped
   - id: destination
     title: Can a snapshot be saved afterwards?
     check: backup.destination

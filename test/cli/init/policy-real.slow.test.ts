@@ -74,9 +74,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "the policies that init writes",
     expect(await leaks()).toEqual([]);
     expect(await readFile(join(you.cwd, "vault-setup.sh"), "utf8")).not.toContain('"+/');
     const run = stack.use(startLine("sealwatch run rotate-database-root connection=orders", you));
-    await waitFor("the key to set", async () => run.said().includes("readDatabaseConnections") || undefined, {
-      timeoutMs: 60_000,
-    });
+    const namesKey = async () => expect(run.said()).toContain("readDatabaseConnections") ?? true;
+    await waitFor("the key to set", namesKey, { timeoutMs: 60_000 });
     await addToCluster(you, "readDatabaseConnections: true");
     expect(await leaks()).toEqual(["database/config/orders"]);
   });
