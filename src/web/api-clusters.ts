@@ -24,6 +24,8 @@ const NewSilence = z.object({
   cluster: z.string(),
   node: z.string().optional(),
   alert: z.string().optional(),
+  labels: z.array(z.string()).optional(),
+  all: z.boolean().optional(),
   for: z.string(),
   reason: z.string(),
 });
