@@ -168,6 +168,10 @@ const cases: Readonly<Record<string, Case>> = {
     with: "init --out=watching --name=prod --approver=alice --node=a=https://a.example --watch-only",
     shows: /only watches/u,
   },
+  "init --break-glass": {
+    with: "init --out=alone --name=prod --approver=alice --node=a=https://a.example --break-glass",
+    shows: /Break-glass is on/u,
+  },
   "init --image": { without: INIT, with: `${INIT} --image=x`, shows: /add --helm/u },
   "init --pod-namespace": { without: INIT, with: `${INIT} --pod-namespace=x`, shows: /add --helm/u },
   "init --prometheus-config": { with: `${INIT} --helm=x --prometheus-config=x`, shows: /leave out/u },

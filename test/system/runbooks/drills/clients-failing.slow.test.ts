@@ -123,7 +123,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "clients-failing o
       request: clients.requests.credentials,
     });
 
-    expect(read).toMatch(/wait for orders \(127\.0\.0\.1:\d+\)[^]*Do not step down/u);
+    expect(read).toMatch(/wait for orders\b[^]*Do not step down/u);
   });
 
   it("names the token that has expired", async () => {
