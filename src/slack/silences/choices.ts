@@ -131,6 +131,8 @@ type KnownNames = {
   readonly nodes: ReadonlyMap<string, readonly string[]>;
   readonly alerts: readonly string[];
   readonly firing: readonly Labels[];
+  /** The names of the alerts that fire only without a cluster. */
+  readonly clusterless: readonly string[];
 };
 type Sources = Pick<Bot, "alerts" | "clusters" | "catalog"> & Pick<SilencingBot, "silencer">;
 type SilenceArguments = Partial<Record<"cluster" | "node" | "alert" | "duration", string>>;
@@ -182,9 +184,11 @@ async function readKnownNames({ alerts, clusters, catalog, silencer }: Sources):
     ({ status, own }) =>
       status === "firing" && (reported === undefined || (own !== undefined && own.isJoined !== true)),
   );
-  const firing = [...(reported ?? []), ...unreported]
-    .map((alert) => alert.labels)
-    .filter((each) => clusters.some(({ name }) => name === each["vault_cluster"]));
+  const all = [...(reported ?? []), ...unreported].map((alert) => alert.labels);
+  const firing = all.filter((each) => clusters.some(({ name }) => name === each["vault_cluster"]));
+  const clusterless = [...Map.groupBy(all, (each) => each["alertname"] ?? "")]
+    .filter(([, named]) => named.every((each) => alertText(each, "vault_cluster") === undefined))
+    .map(([name]) => name);
   const labels = [...firing, ...stored.map((alert) => alert.labels)];
   const nodes = clusters.map(({ name, nodes: members }) => {
     const alerted = labels.flatMap((each) => (each["vault_cluster"] === name && alertText(each, "vault_node")) || []);
@@ -196,6 +200,7 @@ async function readKnownNames({ alerts, clusters, catalog, silencer }: Sources):
   return {
     nodes: new Map(nodes),
     alerts: [...new Set([...seen.toSorted(), ...[...listed, ...rules].toSorted()])],
+    clusterless,
     firing,
   };
 }
@@ -215,6 +220,8 @@ function parseArguments(words: readonly string[], known: KnownNames): SilenceArg
       return `${quoteArgument(word)} is no cluster, node, alert or duration.${didYouMean(word, Object.values(names).flat())} ${USAGE}`;
     const [kind, name] = readings.find(([each]) => typed[each] === undefined) ?? [];
     if (kind === undefined || name === undefined) return `${quoteArgument(word)} is one word too many. ${USAGE}`;
+    if (kind === "alert" && known.clusterless.includes(name))
+      return `${quoteArgument(name)} fires without a cluster, so no silence of a cluster covers it. Press _Silence…_ on its card.`;
     typed[kind] = name;
   }
   return typed;

@@ -158,6 +158,23 @@ describeOnBoth(["alertmanager"], "a colleague who has only a token", (product) =
     expect((await as("dave", "silence", "list", "--json")).out).toBe("[]");
   });
 
+  it("narrows a silence with a label, and widens it with --all", async () => {
+    const add = [
+      "silence",
+      "add",
+      "prod",
+      "--alert=VaultNodeSealed",
+      "--label=zone=a",
+      "--all",
+      "--reason=x",
+      "--json",
+    ];
+    const { id, matchers } = JSON.parse((await as("alice", ...add)).out);
+    await as("alice", "silence", "remove", id);
+
+    expect(matchers.map(({ name }) => name)).toEqual(["alertname", "vault_cluster", "zone"]);
+  });
+
   it("uses the sign-in of `sealwatch login`, but not an assistant's token", async () => {
     const browser = await browserOf("alice");
     const env = { HOME: servers.directory, SEALWATCH_SERVER: servers.app.address };

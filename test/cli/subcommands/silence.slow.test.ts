@@ -1,6 +1,9 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import type { Silence } from "../../../src/alerting/silence.ts";
 import { startAlertmanager } from "../../support/alertmanager.ts";
+import { startPrometheus } from "../../support/prometheus.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { call } from "../captured-io.ts";
@@ -8,7 +11,7 @@ import { startClusterFiles, type ClusterFiles } from "../cluster-files.ts";
 
 jest.setTimeout(60_000);
 
-describeWith(["alertmanager"], "sealwatch silence", () => {
+describeWith(["alertmanager", "prometheus"], "sealwatch silence", () => {
   const stack = new AsyncDisposableStack();
   let files: ClusterFiles;
   let url: string;
@@ -125,6 +128,27 @@ describeWith(["alertmanager"], "sealwatch silence", () => {
     await fire("PaymentsCanary", {});
 
     expect(await notifying("PaymentsCanary")).toEqual([]);
+  });
+
+  it("knows a team's own rule from Prometheus, and suggests it", async () => {
+    await using directory = await temporaryDirectory();
+    const rules = join(directory.path, "rules.yaml");
+    await writeFile(
+      rules,
+      JSON.stringify({ groups: [{ name: "own", rules: [{ alert: "BillingCanary", expr: "up < 0" }] }] }),
+    );
+    await using prometheus = await startPrometheus({ directory: directory.path, scrape: [], rules: [rules] });
+    await using own = await startClusterFiles({
+      alertmanager: { token: { env: "WEBHOOK" }, api: { urls: [url] } },
+      prometheus: { url: prometheus.address },
+    });
+    const add = async (alert: string) =>
+      await call(["silence", "add", "prod", `--alert=${alert}`, "--reason=rule", "--config", own.config], {
+        WEBHOOK: "canary-webhook-token-0001",
+      });
+
+    expect(await add("BilingCanary")).toMatchObject({ code: 2, err: expect.stringContaining('"BillingCanary"') });
+    expect(await add("BillingCanary")).toMatchObject({ code: 0 });
   });
 
   it("refuses an alert that names no cluster, which the silence would miss", async () => {

@@ -136,6 +136,13 @@ describe("the form for a silence", () => {
     expect(optionsFor(a, b).slice(1)).toContain(optionsFor(a)[0]);
   });
 
+  it("offers no silence of a cluster for an alert that has no cluster", async () => {
+    const { bot, silencer } = open();
+    silencer.alerts = async () => [{ labels: { alertname: "VaultDiskLow" }, annotations: {}, startsAt: T0 }];
+
+    expect(await choicesForCommand(bot, ["VaultDiskLow"], HOUR)).toContain("without a cluster");
+  });
+
   it("opens before anything is read, and tells a viewer which role is needed", async () => {
     const { bot, click, order, shown, form } = open("viewer");
     await openSilence(bot, click("new"));

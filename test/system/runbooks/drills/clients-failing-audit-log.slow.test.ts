@@ -144,7 +144,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "runbooks with the audit log"
       await waitFor("the command", async () => /undelete\/checkout/u.exec(details())?.[0]);
       expect(await fixture.terminal("why", "--cluster", "prod")).toMatch(/undelete\/checkout/u);
       expect(sent()).not.toMatch(new RegExp(CALLERS.join("|"), "u"));
-      await abortedBy("alice")(moment);
+      await abortedBy("alice", "it was read")(moment);
     };
     await runDrill(
       fixture,
