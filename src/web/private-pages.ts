@@ -13,7 +13,7 @@ export const guardPrivatePages: RequestHandler = (request, response, next) => {
   const error = `cannot show this: it is private; ${visitor.signIn === undefined ? "add `signIn` to sealwatch's configuration" : "sign in with the role viewer"}`;
   if (request.path.endsWith(".json")) response.status(403).json({ error });
   else if (request.path.endsWith(".md")) response.status(403).type("text/plain").send(`${error}\n`);
-  else sendPage(response, privatePage(adviceFor(visitor, signInUrl(response)), request.method === "POST"));
+  else sendPage(response, privatePage(adviceFor(visitor, signInUrl(response), route.path), request.method === "POST"));
 };
 
 function privatePage(advice: Html, isForm: boolean): Page {
@@ -24,14 +24,17 @@ function privatePage(advice: Html, isForm: boolean): Page {
   return { status: 403, title: "Private", body };
 }
 
-function adviceFor({ signIn, person }: Visitor, url: string | undefined): Html {
+/** The pages that have a command of the same name. */
+const COMMANDS = ["runs", "incidents", "why", "changes"];
+
+function adviceFor({ signIn, person }: Visitor, url: string | undefined, path: string): Html {
   if (url !== undefined) return html`<p><a class="button go" href="${url}">Sign in to see it</a></p>`;
   if (person !== undefined)
     return html`<p>You are signed in, but <a href="/sign-in">you have no role</a>. Ask whoever runs sealwatch for the role <code>viewer</code>.</p>`;
   if (signIn !== undefined)
     return html`<p>You are not signed in. Open this page at <b>${signIn.publicUrl}</b>, which has your team's login.</p>`;
-  return html`<p>Runs and incidents name people and quote logs, and this sealwatch has no sign-in.</p>
-    <p>To read them now, run one of these commands on sealwatch's host or in its pod:</p>
-    <pre>sealwatch runs</pre><pre>sealwatch incidents</pre>
-    <p>To read them here, ask whoever runs sealwatch to add <code>signIn</code> to its configuration. The manual's page “Sign-in” has the steps.</p>`;
+  const command = COMMANDS.find((name) => path.startsWith(`/${name}`));
+  return html`<p>It may name people and quote logs, and this sealwatch has no sign-in.</p>
+    ${command !== undefined && html`<p>To read it now, run this on sealwatch's host or in its pod:</p><pre>sealwatch ${command}</pre>`}
+    <p>To read it here, ask whoever runs sealwatch to add <code>signIn</code> to its configuration. The manual's page “Sign-in” has the steps.</p>`;
 }

@@ -86,6 +86,19 @@ it("does not take a node's name for a forbidden remedy", () => {
   expect(forbidden).toEqual(["restart"]);
 });
 
+it("forbids the same remedies to a visitor who sees only the summary", () => {
+  const view = buildStatusView(evaluateSketch({}));
+  const wait = adviceAction(view, { name: "-", helps: "-" });
+  const clusters = [
+    { view: { ...view, next: { ...wait, run: "run-1", isRunInCharge: true as const } }, measures: undefined },
+  ];
+  const forbidden = (mayRead: boolean) =>
+    clusterBrief(clusters, { now: NOW, mayRead }, { runbook: "own", node: undefined }).forbidden;
+
+  expect(forbidden(true)).toContain("unseal");
+  expect(forbidden(false)).toEqual(forbidden(true));
+});
+
 it("gives a lint note at each plain line", () => {
   const { runbook } = own({ byHand: [{ say: "Wait" }, "Reboot it"] });
   expect(wordingHints("own.yaml", JSON.stringify(runbook))).toMatchObject([

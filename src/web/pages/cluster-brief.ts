@@ -46,7 +46,9 @@ export function clusterBrief(clusters: readonly ClusterPanelData[], reader: Read
     ${notice !== undefined && html`<p>${notice}</p>`}
     ${next && !(next.problem === SEALED_ON_PURPOSE && startsHere(next, subject)) && briefAction(next, subject)}`;
   const isReplaced = all.length === 1 && replacesRunbook(worst, subject.runbook);
-  return { state, next, forbidden: all.flatMap((view) => forbiddenRemedies(view, subject)), isReplaced };
+  // SAFETY: a summary lacks some of the reasons that forbid a remedy.
+  const forbidden = clusters.flatMap(({ view }) => forbiddenRemedies(view, subject));
+  return { state, next, forbidden, isReplaced };
 }
 
 function briefAction(next: NextAction, subject: Subject): Html {

@@ -66,9 +66,10 @@ function startAndProcedure(
   if (isReplaced === true)
     return start.refusal === undefined ? fold("Start this runbook anyway", startSection(start)) : startSection(start);
   const setup = clusters.length === 1 ? clusters[0]?.view.setup : undefined;
-  // A visitor who has no way to sign in still needs the procedure, and gets it without the nodes' addresses.
+  // A visitor who has no way to sign in still needs `byHand`, and gets it without the nodes' addresses.
   const shown = mayRead ? start : { ...start, prepared: { ...start.prepared, cluster: undefined } };
-  const byHand = (mayRead || !hasSignIn) && shortProcedure(shown, flow, forbidden, setup);
+  const isPublic = !hasSignIn && start.entry.runbook.byHand !== undefined;
+  const byHand = (mayRead || isPublic) && shortProcedure(shown, flow, forbidden, setup);
   return html`${startSection(start)}
     ${next === undefined ? gist(start.entry.runbook.meaning) : isLong(next) && actionText(next)}
     ${byHand && next?.problem === null ? fold("The usual procedure", byHand) : byHand}`;

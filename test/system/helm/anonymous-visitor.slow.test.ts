@@ -181,12 +181,15 @@ describeOnBoth(["helm", "ip"], "a visitor of the chart's pod from another networ
         expect(text).toContain(help);
     });
 
-    it("is told commands that show the run in the pod", async () => {
-      const { text } = await one("client", `GET /runs/${runId}`);
-      const commands = [...text.matchAll(/(?<=<pre>)sealwatch [^<]+/gu)].map(([command]) => command);
+    it("is told for each private page a command that shows its content in the pod", async () => {
       const setUp = `export SEALWATCH_CONFIG=${join(fixture.directory, "rendered.yaml")}; sealwatch() { node ${MAIN} "$@"; }`;
+      const contents = { [`/runs/${runId}`]: runId, "/incidents": "prod-", "/why": PLANTED.caller, "/changes": "kv" };
 
-      expect(await hosts.node([setUp, ...commands].join(" && "))).toContain(runId);
+      for (const [path, content] of Object.entries(contents)) {
+        const [command] = /(?<=<pre>)sealwatch [^<]+/u.exec((await one("client", `GET ${path}`)).text) ?? [];
+        // The exit code tells whether something was found.
+        expect(await hosts.node(`${setUp}; ${command}; true`)).toContain(content);
+      }
     });
 
     it.each(["POST /-/reload", "GET /probe?target=prod&debug=true", "GET /exporter", "GET /runs"])(
