@@ -108,7 +108,6 @@ describe("a command of sealwatch that a Markdown file names", () => {
     const named = new Set(codeSpans.flatMap(({ line }) => /^--[\w.-]+/u.exec(line)?.[0] ?? []));
 
     expect([...named].filter((option) => !ours.has(option)).sort()).toEqual([
-      "--all", // journalctl
       "--both-products", // npm run test:all
       "--cluster.peer", // Alertmanager
       "--force", // kubectl
@@ -116,7 +115,6 @@ describe("a command of sealwatch that a Markdown file names", () => {
       "--install-links", // npm
       "--ipc", // docker
       "--kubelet-certificate-authority", // kube-apiserver
-      "--label", // docker
       "--oidc-email-claim", // oauth2-proxy
       "--skip-auth-route", // oauth2-proxy
     ]);
