@@ -114,8 +114,24 @@ const logOf = (count: number, seconds = 10_000) =>
     plain(Math.floor(((index + 1) * seconds) / count) - (index % 7), index % 2 === 0),
   );
 
+const LEADER = logOf(8000);
+const within = (part: readonly string[], at: number) => [LEADER.slice(0, at), part, LEADER.slice(at)];
+
 it.each([
-  ["one log", [logOf(8000)], true],
+  ["one log", [LEADER], true],
+  ["one log with the server's own lines", [LEADER.flatMap((each) => ["[INFO] core: a line", each])], true],
+  ["one log with a very long record", within([plain(2500, false, "x".repeat(200_000))], 2000), true],
+  ["a former leader's last record before its successor's log", within([plain(9500)], 3001), false],
+  ["a standby's short log between two leaders'", within(logOf(5), 5003), false],
+  [
+    "another node's log behind a prefix",
+    within(
+      logOf(1000).map((each) => `vault[1]: ${each}`),
+      3001,
+    ),
+    false,
+  ],
+  ["another node's one record behind a prefix", within([`vault[1]: ${plain(9500)}`], 3001), false],
   ["the logs of two nodes", [logOf(4000), logOf(8000)], false],
   ["a standby's short log before the leader's", [logOf(30), logOf(8000)], false],
   ["a standby's short log after the leader's", [logOf(8000), logOf(30)], true],

@@ -134,7 +134,7 @@ function notesOf({ found, filter, values }: SearchResult): readonly string[] {
     ...(skippedBytes === undefined
       ? []
       : [
-          `the first ${skippedBytes} bytes are older than --from, so their lines and records are not counted; --json reads them too`,
+          `${skippedBytes} bytes were skipped and are not counted, because samples of them are older than --from; if a file joins several nodes' logs, requests may be missing: give each log its own --file, or use --json, which reads everything`,
         ]),
     ...flaws.map(flawNote),
     ...leftOutNotes(found),

@@ -44,6 +44,15 @@ it("gives the file's digest in JSON", async () => {
   expect(await searchJson()).toMatchObject({ sources: [{ sha256: expect.stringMatching(/^sha256:[\da-f]{64}$/u) }] });
 });
 
+it("says what may be missing, and how to read it, only if it has skipped a part of the file", async () => {
+  await writeFile(file("long.log"), [...Array.from({ length: 2000 }, () => LINES[0]), LINES[4]].join("\n"));
+  const from = async (time: string) =>
+    (await call(["audit-log", "search", "--file", file("long.log"), "--from", time])).out;
+
+  expect(await from("2026-01-01T04:00:00Z")).toMatch(/may be missing.*--json/u);
+  expect(await from("2026-01-01T01:00:00Z")).not.toContain("may be missing");
+});
+
 describe("a question as people type it", () => {
   const PROD = ["secret/metadata/prod/", "secret/data/prod/db"];
   const [KV, TENANT] = [["team/kv/data/prod/db"], ["team-a/secret/data/dev/db"]];
