@@ -17,6 +17,7 @@ import type { Progress } from "./facts/progress.ts";
 import { withLeaderStatus } from "./observation/heartbeats.ts";
 import { evaluateCluster, type Evaluation, type ClusterMemory } from "./evaluation/evaluate.ts";
 import { leaderOf } from "./observation/leader-status.ts";
+import { knownNodes } from "./observation/node-history.ts";
 import { buildObservation, type Observation } from "./observation/observation.ts";
 import type { Problem, ClusterState } from "./evaluation/problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
@@ -111,8 +112,8 @@ export function createDiagnosis(
     poll: async (reads) => {
       const { cluster, clock } = reads;
       const at = clock.now();
-      if (cluster.oneAddress !== undefined)
-        cluster.oneAddress.recall((await memory.load(cluster.name))?.last.layout?.value.survey);
+      if ((cluster.oneAddress ?? cluster.discovery) !== undefined)
+        recallNodes(cluster, await memory.load(cluster.name));
       // After a frozen node, too little time would be left to see a load balancer hang.
       void reads.balancerProbes?.();
       const [probes, before] = await Promise.all([reads.everyProbe(), memory.load(cluster.name)]);
@@ -151,6 +152,12 @@ export function createDiagnosis(
       return result.evaluation;
     },
   };
+}
+
+/** Without this, a node that went missing before sealwatch started would not be missed. */
+function recallNodes({ oneAddress, expectNodes }: Reads["cluster"], before: ClusterMemory | undefined): void {
+  oneAddress?.recall(before?.last.layout?.value.survey);
+  expectNodes?.(knownNodes(before?.last));
 }
 
 function hadOutage(problems: readonly Problem[], before: ClusterMemory | undefined): boolean {

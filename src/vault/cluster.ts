@@ -9,6 +9,9 @@ import type { VaultNode } from "./node.ts";
 import type { OneAddress } from "./one-address/one-address.ts";
 
 /** A configured cluster: its nodes, which of them is active, and whether it is still the same cluster. */
+/** What earlier polls have seen: how many nodes the cluster has, and their names, the most recent first. */
+export type KnownNodes = { readonly count: number; readonly names: readonly string[] };
+
 export type VaultCluster = {
   /** The name in the configuration, and the label `vault_cluster`. */
   readonly name: string;
@@ -19,10 +22,12 @@ export type VaultCluster = {
    * object until the nodes change.
    */
   readonly nodes: readonly VaultNode[];
-  /** From the configuration, else the highest number seen since the start. */
+  /** From the configuration, else the highest number of nodes since the start, missing ones included. */
   readonly expectedNodes: number;
+  /** While discovery finds too few nodes, the most recent of these stay in `nodes` as unreachable. */
+  readonly expectNodes?: (known: KnownNodes | undefined) => void;
   /** Absent if the configuration lists every node. */
-  readonly discovery?: Pick<NodeDiscovery, "kind" | "nodes" | "status" | "recall">;
+  readonly discovery?: Pick<NodeDiscovery, "kind" | "nodes" | "status" | "recall" | "asMissing">;
   /** Only if the configuration has one address and no discovery. */
   readonly oneAddress?: OneAddress | undefined;
   /** Only in the server. Polls use the cache; a call on one of `nodes` always reaches Vault. */

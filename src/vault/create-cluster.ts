@@ -92,6 +92,7 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
     get expectedNodes() {
       return config.expectedNodes ?? live.most();
     },
+    expectNodes: (known) => live.expect(known && { ...known, count: config.expectedNodes ?? known.count }),
     ...(discovery === undefined ? {} : { discovery }),
     oneAddress: lone?.oneAddress,
     responseCache,

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { sameServer } from "../lib/address.ts";
 import { toFailure, type Failure } from "../lib/failure.ts";
 import type { VaultTransport } from "./call.ts";
+import type { KnownNodes } from "./cluster.ts";
 import type { MissingReason } from "./discovery/node-discovery.ts";
 import { createVaultNode, type VaultNode } from "./node.ts";
 
@@ -19,7 +20,11 @@ export type NodeAddress = {
 export type LiveNodesOptions = {
   readonly configured: readonly NodeAddress[];
   readonly discovery:
-    | { readonly nodes: () => readonly NodeAddress[]; readonly recall?: (name: string) => NodeAddress | undefined }
+    | {
+        readonly nodes: () => readonly NodeAddress[];
+        readonly recall?: (name: string) => NodeAddress | undefined;
+        readonly asMissing?: (name: string) => NodeAddress;
+      }
     | undefined;
   readonly adapt?: (node: VaultNode) => VaultNode;
   readonly transportFor: (node: NodeAddress) => VaultTransport;
@@ -35,6 +40,7 @@ type LiveNodes = {
   readonly transports: () => readonly VaultTransport[];
   /** The highest number of nodes seen at one time. */
   readonly most: () => number;
+  readonly expect: (known: KnownNodes | undefined) => void;
   readonly close: () => Promise<void>;
 };
 
@@ -57,14 +63,16 @@ export function createLiveNodes({
   };
   const always = configured.map(open);
   const recalled = createRecalledNodes(discovery, open);
-  const reported = new Set<string>();
+  const tryToOpen = withReportedFailures(open, report);
   let seen: readonly NodeAddress[] = [];
   let found: readonly OpenNode[] = [];
   let nodes = always.map(({ node }) => node);
   let most = nodes.length;
+  let known: KnownNodes | undefined;
 
   const update = (all: readonly NodeAddress[]): void => {
-    const wanted = withoutKnown(configured, all);
+    const discovered = withoutKnown(configured, all);
+    const wanted = [...discovered, ...missingNodes([...configured, ...discovered], known, discovery)];
     const next = wanted.flatMap((at) => found.find((each) => isDeepStrictEqual(each.at, at)) ?? tryToOpen(at));
     for (const gone of found) if (!next.includes(gone)) void gone.transport.close("idle");
     found = next;
@@ -73,16 +81,6 @@ export function createLiveNodes({
     most = Math.max(most, always.length + wanted.length);
     // A node that could not be opened is retried on the next access.
     if (found.length === wanted.length) seen = all;
-  };
-  const tryToOpen = (at: NodeAddress): OpenNode[] => {
-    try {
-      return [open(at)];
-    } catch (error) {
-      const failure = toFailure(error);
-      if (!reported.has(failure.message)) report(failure);
-      reported.add(failure.message);
-      return [];
-    }
   };
   const current = (): readonly VaultNode[] => {
     const all = discovery?.nodes() ?? seen;
@@ -100,10 +98,42 @@ export function createLiveNodes({
       current();
       return most;
     },
+    expect: (next) => {
+      if (discovery?.asMissing === undefined || isDeepStrictEqual(next, known)) return;
+      known = next;
+      update(discovery.nodes());
+    },
     close: async () => {
       await Promise.all([...always, ...found, ...recalled.all()].map(async ({ transport }) => await transport.close()));
     },
   };
+}
+
+function withReportedFailures(open: (at: NodeAddress) => OpenNode, report: LiveNodesOptions["report"]) {
+  const reported = new Set<string>();
+  return (at: NodeAddress): OpenNode[] => {
+    try {
+      return [open(at)];
+    } catch (error) {
+      const failure = toFailure(error);
+      if (!reported.has(failure.message)) report(failure);
+      reported.add(failure.message);
+      return [];
+    }
+  };
+}
+
+/** The known nodes that it takes to reach the known count. So a replaced machine's old name is not missed. */
+function missingNodes(
+  present: readonly NodeAddress[],
+  known: KnownNodes | undefined,
+  discovery: LiveNodesOptions["discovery"],
+): readonly NodeAddress[] {
+  const { count = 0, names = [] } = known ?? {};
+  return names
+    .filter((name) => present.every((node) => node.name !== name))
+    .slice(0, Math.max(0, count - present.length))
+    .flatMap((name) => discovery?.asMissing?.(name) ?? []);
 }
 
 /** Nodes that a caller requested while discovery did not list them. They are forgotten when the list changes. */

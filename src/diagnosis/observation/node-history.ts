@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { isOlderVersion, parseVersion } from "../../lib/version.ts";
+import type { KnownNodes } from "../../vault/cluster.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { Dated } from "../facts/fact.ts";
 import { isNodeUnsealed, type Operations } from "../facts/operations.ts";
@@ -37,6 +38,9 @@ export const NodeHistory = z.object({
   seal: SealKind.optional(),
   /** When a node was last seen active. */
   activeAt: z.number().optional(),
+  /** How many nodes the cluster has, and since when there have been more. */
+  size: z.object({ count: z.number(), exceededSince: z.number().optional() }).optional(),
+  /** The most recently listed come first. */
   nodes: z.array(NodeRecord),
 });
 
@@ -46,6 +50,7 @@ type HistoryInput = Observation & {
   readonly leaderStatus: LeaderStatus;
   readonly last: {
     readonly nodeHistory?: Dated<NodeHistory>;
+    readonly members?: Dated<readonly unknown[]>;
     readonly operations?: Dated<Operations>;
     readonly layout?: Dated<{ readonly activeVersion?: string | undefined }>;
   };
@@ -69,7 +74,8 @@ export function updateNodeHistory(state: HistoryInput, { nonMembers }: RaftHisto
   });
   const nodes = [...current, ...before.nodes.filter(({ name }) => !viewOf(views, name))].slice(0, MAX_NODES);
   const active = current.find(({ name }) => name === leader?.name);
-  if (active === undefined) return { ...before, nodes };
+  const size = updateSize(stored?.size, state);
+  if (active === undefined) return { ...before, size, nodes };
   const members = current.filter(({ name }) => nonMembers.every((each) => each.name !== name));
   const version = requiredVersion(before.version, active, members);
   const isRolledBack = isOlderVersion(version, before.version);
@@ -78,10 +84,29 @@ export function updateNodeHistory(state: HistoryInput, { nonMembers }: RaftHisto
     version,
     seal,
     activeAt: at,
+    size,
     nodes: nodes.map(({ isEmptied: _isEmptied, isRestoring: _isRestoring, ...node }) =>
       isRolledBack && isOlderVersion(version, node.version) ? { ...node, isUncertain: true } : node,
     ),
   };
+}
+
+/** A rollout starts new nodes before it stops the old ones, so additional nodes count only after this time. */
+const GROWN_AFTER_MS = 3_600_000;
+
+/** The size shrinks only if the configuration says so, because a node that is gone may have failed. */
+function updateSize(before: NodeHistory["size"], { at, nodes, expectedNodes }: Observation): NodeHistory["size"] {
+  const count = Math.min(before?.count ?? 0, expectedNodes);
+  if (nodes.length <= count) return { count };
+  const { exceededSince = at } = before ?? {};
+  return count === 0 || at - exceededSince >= GROWN_AFTER_MS ? { count: nodes.length } : { count, exceededSince };
+}
+
+/** The nodes that discovery should find. Undefined if raft's member list reveals a missing node. */
+export function knownNodes(last: Pick<HistoryInput["last"], "members" | "nodeHistory"> = {}): KnownNodes | undefined {
+  const { size, nodes = [] } = last.nodeHistory?.value ?? {};
+  if (size === undefined || (last.members?.value.length ?? 0) > 0) return undefined;
+  return { count: size.count, names: nodes.map(({ name }) => name) };
 }
 
 /**

@@ -51,7 +51,20 @@ export function createDnsDiscovery(
     return nodes;
   };
   const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => query.refresh, poll }, dependencies);
-  return { ...discovery, recall: (name) => everFound.get(name) };
+  const missing = {
+    why: `the DNS no longer lists it under ${query.name}`,
+    advice: "check its machine and whether it is sealed, or set expectedNodes if the cluster has shrunk",
+  };
+  return {
+    ...discovery,
+    recall: (name) => everFound.get(name),
+    asMissing: (name) => ({
+      name,
+      address: apiAddress(name, query),
+      ...everFound.get(name),
+      missing: { ...missing, hasAddress: everFound.has(name) },
+    }),
+  };
 }
 
 /** If there are IPv4 addresses, only these count: otherwise a dual-stack server would be two nodes. */

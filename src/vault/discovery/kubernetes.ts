@@ -47,6 +47,7 @@ export function createKubernetesDiscovery(query: KubernetesQuery, dependencies: 
     nodes: held.nodes,
     status: held.status,
     recall: roster.recall,
+    asMissing: roster.asMissing,
     start: async () => {
       void watchForever({
         ...query,

@@ -45,6 +45,8 @@ export type NodeDiscovery = {
   readonly status: () => DiscoveryStatus;
   /** A node that is not among `nodes` but may come back under this name, for a run that refers to it meanwhile. */
   readonly recall?: (name: string) => DiscoveredNode | undefined;
+  /** Describes a node that was found before, possibly by an earlier process. Raft's own list needs no such help. */
+  readonly asMissing?: (name: string) => DiscoveredNode;
   /** Resolves when the first search has ended, which may take as long as a DNS timeout. Never throws. */
   readonly start: () => Promise<void>;
   /** The nodes found so far stay. */

@@ -34,6 +34,7 @@ export type PodRoster = {
   /** Takes all pods that there are now. */
   readonly nodesOf: (pods: readonly Pod[]) => readonly DiscoveredNode[];
   readonly recall: (name: string) => DiscoveredNode | undefined;
+  readonly asMissing: (name: string) => DiscoveredNode;
 };
 
 /**
@@ -65,6 +66,7 @@ export function createPodRoster(addressing: PodAddressing, expectation: Expectat
         ...absent.map(withoutPod),
       ].sort(byName);
     },
+    asMissing: withoutPod,
     // After a restart of sealwatch nothing is remembered, and a run may still be at a node whose pod is absent.
     recall: (name) =>
       remembered.includes(name) || ordinalIn(statefulSet, name) !== undefined ? withoutPod(name) : undefined,
