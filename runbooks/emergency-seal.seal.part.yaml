@@ -27,6 +27,12 @@ steps:
       - when: leader.known
         say: "To list the attacker's tokens, log in as a Vault admin and run this as sealwatch's user, beside its configuration:\n```\n${program} print token | sealwatch audit-log search --cluster ${inputs.cluster} --token-file - --file AUDIT_LOG --accessor HASH_IN_THE_LOG --list leaked-${formatDate(now, \"HHmmss\")}\n```\n"
     meanwhile: &checklist
+      - only: kubernetes
+        say: |
+          *Logs go with their pods, so save them now:*
+          ```
+          kubectl logs -n ${k8s.namespace} statefulset/${k8s.stateful_set} --all-pods --all-containers --timestamps --tail=-1 >> pods.log
+          ```
       - when: unsealer != ""
         say: "*A seal does not last here:* `${unsealer}` unseals its pod. Stop the pods, or revoke its access to the key shares."
       - "Before it is closed, make sure that you can reopen it:"
@@ -56,10 +62,6 @@ steps:
         say: Suspend ${to_suspend} yourself.
       - { when: still_heals, say: "Suspend ${steps.healers.active} yourself." }
       - { when: "!shamir && has(set) && set.liveness_probe", say: The liveness probe may restart a sealed pod. }
-      - only: kubernetes
-        say: >-
-          - Logs go with their pods: `kubectl logs -n ${k8s.namespace} statefulset/${k8s.stateful_set} --all-pods
-          --all-containers --timestamps --tail=-1 > pods.log`
       - when: product == "vault" && (!has(seal) || seal.version.contains("+"))
         say: >-
           - Enterprise performance secondaries keep serving, and each needs its own seal:
@@ -69,7 +71,11 @@ steps:
     title: Stop every pod
     when: must_close && may_be_undone && !k8s.acts && keeps_volumes
     remedy: { kind: stop, outage: true, despite: [all] }
-    manual: A seal may be undone here within seconds. Scaling is a full outage, and deletes the pods' logs.
+    manual: >-
+      A seal may be undone here within seconds. Scaling is a full outage. It deletes the pods' logs, including an audit
+      log on stdout. Save them first:
+      `kubectl logs -n ${k8s.namespace} statefulset/${k8s.stateful_set} --all-pods --all-containers --timestamps
+      --tail=-1 >> pods.log`
     textFirst: true
     commands: ["${scaleCommand(0)}"]
     ifSkipped: The run seals the nodes instead, which is the same full outage.
@@ -119,7 +125,7 @@ steps:
         commands:
           - >-
             kubectl logs -n ${k8s.namespace} statefulset/${k8s.stateful_set} --all-pods --all-containers --timestamps
-            --tail=-1 > pods.log
+            --tail=-1 >> pods.log
         labels: { done: Saved, skip: No time }
         ifSkipped: Evidence that is not saved may be lost when the nodes stop.
 names:

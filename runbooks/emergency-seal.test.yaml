@@ -792,7 +792,7 @@ tests:
         - { step: scale_rest, reason: refused }
         - { step: scale_rest, reason: refused }
       outcome: resolved
-      says: ["Do not force-delete"]
+      says: ["Do not force-delete", "Before the scaling is approved, save the pods' logs"]
       saysNot: [has no pod]
 
   - name: a StatefulSet that would delete its claims is not scaled, and people are not told to scale it
@@ -960,7 +960,7 @@ tests:
     expect:
       outcome: aborted
       commands:
-        - kubectl logs -n vault statefulset/vault --all-pods --all-containers --timestamps --tail=-1 > pods.log
+        - kubectl logs -n vault statefulset/vault --all-pods --all-containers --timestamps --tail=-1 >> pods.log
         - kubectl delete pod -n vault vault-0
 
   - name: there is no time for the logs
@@ -1031,7 +1031,10 @@ tests:
       { faults: [{ seal: [vault-0, vault-1, vault-2] }], kubernetes: &sidecar { unsealer: opener, readOnly: true } }
     changes: [{ when: scale_by_hand, after: 4s, do: [{ kubernetes: { replicas: 0 } }] }]
     people: [*end_watch]
-    expect: { neverReaches: [holders, stop_operator], outcome: resolved }
+    expect:
+      neverReaches: [holders, stop_operator]
+      says: ["Save them first: `kubectl logs -n vault statefulset/vault"]
+      outcome: resolved
 
   - name: a seal beside a running sidecar is not resolved
     cluster: { kubernetes: *sidecar }

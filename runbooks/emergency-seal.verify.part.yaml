@@ -8,6 +8,10 @@ steps:
     with: { allow_partial: true }
     ifSkipped: The run goes on to have people stop those pods, which is the same outage. To leave them, abort the run.
     shows: Every pod was told to stop.
+    meanwhile: >-
+      *Before the scaling is approved, save the pods' logs:*
+      `kubectl logs -n ${k8s.namespace} statefulset/${k8s.stateful_set} --all-pods --all-containers --timestamps
+      --tail=-1 >> pods.log`
   # A node that opens while people close the others interrupts their task, and is closed in another round.
   - id: closing
     repeat: { until: "!has_opened", max: 20 }

@@ -143,6 +143,10 @@ steps:
             do: kubernetes.scale-to-zero
             with: { allow_partial: true }
             shows: Every pod was told to stop.
+            meanwhile: >-
+              *Before the scaling is approved, save the pods' logs:*
+              `kubectl logs -n ${k8s.namespace} statefulset/${k8s.stateful_set} --all-pods --all-containers --timestamps
+              --tail=-1 >> pods.log`
           - id: election
             title: Wait for an election
             unless: scale_again

@@ -39,7 +39,7 @@ export const kubernetesScaleToZero = defineAction({
   ...KUBERNETES_LIMITS,
   explain: (_, context) => ({
     call: `scale ${statefulSetText(context)} to 0`,
-    cost: "Every node stops, whatever a PodDisruptionBudget says, and the cluster is down. Unsealing it again needs the key shares, or the auto-unseal key.",
+    cost: "Every node stops, whatever a PodDisruptionBudget says, and the cluster is down. The pods' logs are deleted, including an audit log on stdout. Unsealing the cluster again needs the key shares, or the auto-unseal key.",
     proof: "The StatefulSet has 0 replicas, and none of its pods is left.",
   }),
   preconditions: async (context) => {
