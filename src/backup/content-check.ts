@@ -1,5 +1,6 @@
 import { constants, gunzipSync } from "node:zlib";
 import { Archived } from "../cloud/object-failures.ts";
+import { isLaterCopy } from "../lib/backups.ts";
 import { SMALLEST_BYTES, type BackupObject, type UnverifiedReason, type Findings, type Flaw } from "./listing.ts";
 import { isHeader, timeInHeader } from "./snapshot/tar.ts";
 import { packingOf } from "./snapshot/unpack.ts";
@@ -21,9 +22,6 @@ type ContentKind = "whole" | "packed" | "cut-off" | "error" | "text" | "other" |
 /** `writtenAt` is the time in the snapshot's archive. */
 type Content = { readonly kind: ContentKind; readonly writtenAt?: number | undefined };
 
-/** A file that is this much newer than the snapshot in it is a copy. Writing it, or another clock, explains less. */
-const COPY_AFTER_MS = 600_000;
-
 /** A denied object is tried again in every twelfth listing: the right may come later, but each denial is audited. */
 const RETRY_EVERY = 12;
 
@@ -43,7 +41,7 @@ export function createContentCheck(suffix: string, isOpaque = false): ContentChe
         cached === undefined || (["denied", "archived"].includes(cached.kind) && listings % RETRY_EVERY === 0);
       const content = isDue ? await readContent(object, readHeadAndTail) : cached;
       const writtenAt = content?.writtenAt ?? Infinity;
-      if (writtenAt < object.modifiedMs - COPY_AFTER_MS) takenMs.set(object.name, writtenAt);
+      if (isLaterCopy(object, writtenAt)) takenMs.set(object.name, writtenAt);
       forms.set(key, content);
     }
     known = forms;

@@ -1,4 +1,4 @@
-import { isScheduled, newestScheduled } from "../lib/backups.ts";
+import { backupTime, isLaterCopy, isScheduled, newestScheduled } from "../lib/backups.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { BackupListing, BackupObject, BrokenBackup, Damage, UnverifiedReason } from "./listing.ts";
 import type { VerifiedSnapshot } from "./read-snapshot.ts";
@@ -6,7 +6,7 @@ import type { VerifiedSnapshot } from "./read-snapshot.ts";
 /** The result of reading an object in full. Only `verified` is good, and only `damaged` is bad. */
 export type Verification =
   | { readonly result: "pending" }
-  | ({ readonly result: "verified"; readonly at: Timestamp } & Pick<VerifiedSnapshot, "index" | "seal">)
+  | ({ readonly result: "verified"; readonly at: Timestamp } & Pick<VerifiedSnapshot, "index" | "seal" | "writtenAt">)
   | ({ readonly result: "damaged" } & Damage)
   | { readonly result: "foreign" }
   | { readonly result: "unreadable" | "budget"; readonly why: string };
@@ -22,7 +22,16 @@ const UNVERIFIED_REASONS: Partial<Record<Verification["result"], UnverifiedReaso
 
 type ObjectVerification = { readonly object: BackupObject; readonly verification: Verification };
 
-/** Moves damaged objects to `brokenSince`, so that the one before them becomes the newest backup. */
+/** The object with the time of the snapshot in it, if only the full read has shown that it is a copy. */
+export function withVerifiedTime(object: BackupObject, verification: Verification): BackupObject {
+  const { writtenAt: takenMs = Infinity } = verification.result === "verified" ? verification : {};
+  return object.takenMs === undefined && isLaterCopy(object, takenMs) ? { ...object, takenMs } : object;
+}
+
+/**
+ * Moves damaged objects to `brokenSince`, so that the one before them becomes the newest backup. A copy takes the
+ * position of the snapshot in it.
+ */
 export function applyVerifications(
   listing: BackupListing,
   verificationOf: (object: BackupObject) => Verification,
@@ -34,8 +43,11 @@ export function applyVerifications(
     ...countedOf(all.filter(({ object }) => !isScheduled(object))),
   ].toSorted((left, right) => listing.recent.indexOf(left.object) - listing.recent.indexOf(right.object));
   const recent = counted.map(({ object }) => object);
-  const [newest] = counted;
-  const newer = newest === undefined ? all : all.slice(0, listing.recent.indexOf(newest.object));
+  const dated = counted
+    .map(({ object, verification }) => ({ object: withVerifiedTime(object, verification), verification }))
+    .toSorted((left, right) => backupTime(right.object) - backupTime(left.object));
+  const [newest] = dated;
+  const newer = recent[0] === undefined ? all : all.slice(0, listing.recent.indexOf(recent[0]));
   const brokenSince = [...(listing.brokenSince ?? []), ...newer.flatMap(toBroken)];
   const { doubt: contentCheckDoubt, ...rest } = withOnly(listing, recent);
   const result = newest?.verification.result ?? "pending";
@@ -45,24 +57,37 @@ export function applyVerifications(
       : UNVERIFIED_REASONS[result];
   return {
     ...rest,
+    ...positionsOf(
+      dated.map(({ object }) => object),
+      rest.oldest,
+    ),
     ...(brokenSince.length === 0 ? {} : { brokenSince }),
     ...(doubt === undefined ? {} : { doubt }),
     ...(newest === undefined ? {} : { verification: newest.verification }),
   };
 }
 
+function positionsOf(recent: readonly BackupObject[], listedOldest: BackupObject | undefined) {
+  const last = recent.at(-1);
+  const isOlder = last !== undefined && listedOldest !== undefined && backupTime(last) < backupTime(listedOldest);
+  return { recent, newest: recent[0], previous: recent[1], oldest: isOlder ? last : listedOldest };
+}
+
 /**
- * After a damaged object the next one counts only once it has been read. Otherwise each damaged nightly backup would
- * resolve the alerts until its damage is found.
+ * After a damaged object or a packed copy, the next one counts only once it has been read. Otherwise each such nightly
+ * backup would resolve the alerts until then.
  */
 function countedOf(all: readonly ObjectVerification[]) {
   const firstRead = all.findIndex(({ verification }) => verification.result !== "pending");
+  const misled = ({ object, verification }: ObjectVerification): boolean =>
+    verification.result === "damaged" || withVerifiedTime(object, verification) !== object;
+  const first = all[firstRead];
   return all
-    .slice(all[firstRead]?.verification.result === "damaged" ? firstRead : 0)
+    .slice(first !== undefined && misled(first) ? firstRead : 0)
     .flatMap(({ object, verification }) => (verification.result === "damaged" ? [] : [{ object, verification }]));
 }
 
-/** The listing in which only these of its `recent` backups count. */
+/** The listing's counts, oldest backup and pointer if only these of its `recent` backups count. */
 function withOnly(listing: BackupListing, recent: readonly BackupObject[]): BackupListing {
   const dropped = listing.recent.filter((object) => !recent.includes(object));
   const { oldest, pointerCurrent } = listing;
@@ -73,9 +98,6 @@ function withOnly(listing: BackupListing, recent: readonly BackupObject[]): Back
     ...listing,
     objects: listing.objects - dropped.length,
     partialObjects: listing.partialObjects + dropped.length,
-    newest: recent[0],
-    previous: recent[1],
-    recent,
     oldest: dropped.some(({ name }) => name === oldest?.name) ? recent.at(-1) : oldest,
     pointerCurrent: listing.recent.every((object, at) => !isPointedAt(object, at) || recent.includes(object))
       ? pointerCurrent

@@ -1,4 +1,4 @@
-import { isScheduled, mayBeUnfinished } from "../lib/backups.ts";
+import { backupTime, isScheduled, mayBeUnfinished } from "../lib/backups.ts";
 import { formatBytes } from "../lib/bytes.ts";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
 import { abortable, withDeadline } from "../lib/deadline.ts";
@@ -6,14 +6,14 @@ import { silentLogger, type Logger } from "../lib/logger.ts";
 import { createCorruptMemory, type CorruptMemory, type StoredText } from "./corrupt-memory.ts";
 import type { BackupListing, BackupObject } from "./listing.ts";
 import type { BackupStorage } from "./destination-client.ts";
-import { applyVerifications, type Verification, type VerifiedListing } from "./verified-listing.ts";
+import { applyVerifications, withVerifiedTime, type Verification, type VerifiedListing } from "./verified-listing.ts";
 import { verifyObject } from "./verify-object.ts";
 
 /** Reads the newest backup of one destination to its end, each object once, and remembers the results. */
 export type Verifier = {
   /**
-   * Reads the listing's newest object and the job's newest, and the one before each for as long as they are damaged.
-   * One read runs at a time.
+   * Reads the listing's newest object and the job's newest, and the one before each for as long as they are damaged,
+   * or are copies of older snapshots. One read runs at a time.
    * Resolves when there is nothing more to read now; never rejects, but hangs as long as the disk does.
    */
   readonly verify: (listing: BackupListing) => Promise<void>;
@@ -73,9 +73,11 @@ export function createVerifier(options: VerifierOptions): Verifier {
   let wanted: BackupListing | undefined;
   let underWay: Promise<void> | undefined;
   const verifyFirstGood = async (objects: readonly BackupObject[], listing: BackupListing): Promise<void> => {
+    let newestAt = -Infinity;
     for (const object of objects) {
-      const { result } = await attempt(object, skipReasonOf(object, listing, options.clock.now()));
-      if (stopping.signal.aborted || result !== "damaged") return;
+      if (stopping.signal.aborted || backupTime(object) <= newestAt) return;
+      const found = await attempt(object, skipReasonOf(object, listing, options.clock.now()));
+      if (found.result !== "damaged") newestAt = Math.max(newestAt, backupTime(withVerifiedTime(object, found)));
     }
   };
   const work = async (): Promise<void> => {

@@ -51,8 +51,14 @@ export async function verifyObject(object: BackupObject, options: VerifyOptions)
     throw new FailureError({ reason: "invalid-answer", retryable: true, message });
   };
   try {
-    const { index, seal } = await readBackup(asListed(), { signal });
-    return { result: "verified", at: clock.now(), index, ...(seal && { seal }) };
+    const { index, seal, writtenAt } = await readBackup(asListed(), { signal });
+    return {
+      result: "verified",
+      at: clock.now(),
+      index,
+      ...(seal && { seal }),
+      ...(writtenAt !== undefined && { writtenAt }),
+    };
   } catch (error) {
     if (error instanceof InvalidSnapshotError) return classifyFinding(error);
     return { result: "unreadable", why: stalling.signal.aborted ? stalled : toFailure(error).message };

@@ -23,6 +23,14 @@ export function backupTime(backup: Backup): Timestamp {
   return backup.takenMs ?? backup.modifiedMs;
 }
 
+/** A file that is this much newer than the snapshot in it is a copy. Writing it, or another clock, explains less. */
+const COPY_AFTER_MS = 600_000;
+
+/** Whether a file is a later copy of a snapshot that the server wrote at `writtenAt`. */
+export function isLaterCopy({ modifiedMs }: Backup, writtenAt: Timestamp): boolean {
+  return writtenAt < modifiedMs - COPY_AFTER_MS;
+}
+
 export function isScheduled({ isOneOff }: Backup): boolean {
   return isOneOff !== true;
 }

@@ -1,16 +1,16 @@
-import { gzipSync } from "node:zlib";
+import { gzipSync, zstdCompressSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";
 import type { StoredText } from "../../src/backup/corrupt-memory.ts";
 import type { BackupListing, UnverifiedReason } from "../../src/backup/listing.ts";
 import { createTally } from "../../src/backup/tally.ts";
 import { createVerifier } from "../../src/backup/verifier.ts";
 import { createBackupWatch } from "../../src/backup/watch.ts";
-import { newestScheduled } from "../../src/lib/backups.ts";
+import { backupTime, lastScheduledTime, newestScheduled } from "../../src/lib/backups.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { silentLogger, type LogFacts } from "../../src/lib/logger.ts";
 import { createManualTime, settled, T0 } from "../runs/runner/manual-time.ts";
 import { textWith } from "../support/text-matchers.ts";
-import { inPieces, makeSnapshot, realSnapshot, withFlippedBit } from "./make-snapshot.ts";
+import { inPieces, makeSnapshot, realSnapshot, tar, withFlippedBit } from "./make-snapshot.ts";
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
@@ -341,5 +341,45 @@ describe("a corrupt backup", () => {
     const listing = await poll();
 
     expect([listing.newest?.name, newestScheduled(listing)?.name]).toEqual(["manual.snap", "a.snap"]);
+  });
+});
+
+describe("an old snapshot that was packed again today", () => {
+  const takenAt = T0 - 1000 * HOUR;
+  const old = makeSnapshot({ writtenAt: takenAt });
+
+  it.each([
+    ["zstd", zstdCompressSync(old)],
+    ["tar", tar([{ name: "vault.snap", content: old }], T0)],
+  ])("has its own time inside %s, however many copies there are", async (_, content) => {
+    const { put, poll } = verifierOf();
+    for (const hours of [1, 2, 3]) put(`${hours}.snap`, content, hours * HOUR);
+    const listing = await poll();
+
+    expect([...listing.recent, listing.oldest].map((each) => each && backupTime(each))).toEqual(Array(4).fill(takenAt));
+    expect(listing).toMatchObject({ newest: { name: "1.snap" }, verification: { result: "verified" } });
+  });
+
+  it("is not the newest backup beside a newer snapshot, and nothing older than that is read", async () => {
+    const { put, poll, reads } = verifierOf();
+    put("copy.snap", zstdCompressSync(old));
+    put("new.snap", makeSnapshot({ index: 99, writtenAt: T0 - 5 * HOUR }), 5 * HOUR);
+    put("older.snap", WHOLE, 9 * HOUR);
+
+    expect(await poll()).toMatchObject({
+      newest: { name: "new.snap" },
+      previous: { name: "older.snap" },
+      verification: { index: 99 },
+    });
+    expect(reads).toEqual(["copy.snap", "new.snap"]);
+  });
+
+  it("does not become fresh while its next copy is still to be read", async () => {
+    const { put, poll, list, verifier } = verifierOf();
+    put("a.snap", zstdCompressSync(old), 24 * HOUR);
+    await poll();
+    put("b.snap", zstdCompressSync(old));
+
+    expect(lastScheduledTime(verifier.evaluate(list()))).toBe(takenAt);
   });
 });
