@@ -6,6 +6,7 @@ groups:
         # A cluster that is left out has no series, so no other rule can fire for it. This says so.
         # It has no label `runbook`: what is wrong is a file of sealwatch's own, and the runbook that is broken may be the one that is needed.
         # A refused reload names no part, except in `access`; the next start would leave the wrong part out.
+        # A token that is denied everything is left to SealwatchCollectorFailing, and not reported for each prefix of secrets.
         expr: |
           max by (part) (sealwatch_misconfigured) == 1
           or
@@ -15,12 +16,23 @@ groups:
           )
           or
           label_replace(min(sealwatch_web_config_last_reload_successful) == 0, "part", "its web configuration", "", "")
+          or
+          max by (prefix, part) (
+            label_join(sealwatch_prefix_misconfigured, "part", " of ", "prefix", "vault_cluster")
+              unless on (vault_cluster) count by (vault_cluster) (
+                max by (vault_cluster, collector) (sealwatch_collector_success{collector!~"node|backup|kms-key|kms|leases|quotas|requests|tokens"}) == 0
+              ) > 1
+          )
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "sealwatch cannot use {{ $labels.part }} as it is written"
           description: >-
+            {{ if $labels.prefix -}}
+            This prefix of clients.secrets is mistyped, empty, too large or denied, so its overdue secrets may go unnoticed.
+            Next: run `sealwatch expiry`, which gives the reason and the fix.
+            {{- else -}}
             sealwatch does without {{ $labels.part }}, or uses it as it last was good. A cluster that is left out is not watched: no other alert fires for it.
-            Next: `sealwatch doctor` names file, line and column, and so do sealwatch's log and its web UI. Correct that line of the configuration or of the file in runbooks.directory. A corrected runbook or cluster is taken with `POST /-/reload`, other parts at the next start.
+            Next: `sealwatch doctor` names file, line and column, and so do sealwatch's log and its web UI. Correct that line of the configuration or of the file in runbooks.directory. A corrected runbook or cluster is taken with `POST /-/reload`, other parts at the next start.{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"

@@ -33,6 +33,27 @@ tests:
           - { labels: '{part="runbook lost-peer"}', value: 1 }
           - { labels: '{part="slack"}', value: 1 }
 
+  - name: "fires: for a prefix of secrets that cannot be checked, unless SealwatchCollectorFailing reports the token"
+    interval: 30s
+    external_labels: { sealwatch_url: "https://sealwatch.example.org" }
+    input_series:
+      - { series: 'sealwatch_prefix_misconfigured{vault_cluster="prod",prefix="secret/shpo/"}', values: "1x60" }
+      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="raft"}', values: "0x60" }
+      - { series: 'sealwatch_prefix_misconfigured{vault_cluster="stage",prefix="secret/"}', values: "1x60" }
+      - { series: 'sealwatch_collector_success{vault_cluster="stage",collector="raft"}', values: "0x60" }
+      - { series: 'sealwatch_collector_success{vault_cluster="stage",collector="keyring"}', values: "0x60" }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: SealwatchMisconfigured
+        exp_alerts:
+          - exp_labels: { severity: warning, part: secret/shpo/ of prod, prefix: secret/shpo/ }
+            exp_annotations:
+              summary: "sealwatch cannot use secret/shpo/ of prod as it is written"
+              description: >-
+                This prefix of clients.secrets is mistyped, empty, too large or denied, so its overdue secrets may go unnoticed.
+                Next: run `sealwatch expiry`, which gives the reason and the fix.
+              runbook_url: "https://sealwatch.example.org/"
+
   - name: "does not fire: a file that was read half-written, and was whole at the next reload"
     interval: 30s
     input_series:

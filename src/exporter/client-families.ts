@@ -24,9 +24,14 @@ const secretsChecked = gauge(
   "1 if the prefix has secrets and all are known. With 0, a count of no overdue secrets says nothing; `sealwatch doctor` says why.",
   ["prefix"],
 );
+const misconfigured = gauge(
+  "sealwatch_prefix_misconfigured",
+  "1 for each prefix of `clients.secrets` that is mistyped, empty, too large or denied. `sealwatch expiry` says why.",
+  ["prefix"],
+);
 const SECRET_STATES = ["overdue", "current", "unknown"] as const;
 
-export const CLIENT_FAMILIES = [expiry, oldestRead, success, duration, secretCount, secretsChecked];
+export const CLIENT_FAMILIES = [expiry, oldestRead, success, duration, secretCount, secretsChecked, misconfigured];
 
 export function clientFamilies({ clients }: Evaluation): readonly Family[] {
   const { expiries = [], dependencies = [], canaries = [], secrets = [] } = clients ?? {};
@@ -60,6 +65,10 @@ export function clientFamilies({ clients }: Evaluation): readonly Family[] {
     withSamples(
       secretsChecked,
       secrets.map(({ prefix, gap }) => ({ labels: { prefix }, value: Number(gap === undefined) })),
+    ),
+    withSamples(
+      misconfigured,
+      secrets.filter(({ isMisconfigured }) => isMisconfigured).map(({ prefix }) => ({ labels: { prefix }, value: 1 })),
     ),
   ];
 }

@@ -1,5 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { refusal, toFailure, type Failure } from "../../lib/failure.ts";
+import { FailureError, refusal, toFailure, type Failure } from "../../lib/failure.ts";
 import { nearest } from "../../lib/nearest.ts";
 import type { SecretPrefix } from "../../lib/secret-prefix.ts";
 import type { CallOptions } from "../../vault/call.ts";
@@ -99,7 +99,7 @@ async function readMount(tree: SecretTree, entry: TreeEntry, { node, call }: Rea
   entry.restMs = Object.keys(types ?? {}).length * REST_MS.perMount;
   if (types?.[prefix.mount] !== "kv-v2") {
     tree.entries.clear();
-    throw refusal(explainMount(prefix, types));
+    throw new FailureError({ reason: "not-found", retryable: false, message: explainMount(prefix, types) });
   }
   entry.clearUntil = Infinity;
   for (const path of rootPaths(prefix)) addEntry(tree, path, 0);

@@ -128,6 +128,20 @@ describeOnBoth(["vault", "openbao"], "secrets that are overdue for rotation", (p
     expect(await codes()).toEqual(before);
   });
 
+  it("exports a prefix as misconfigured if it is mistyped or denied, and no other", async () => {
+    for (const name of ["good", "denied"]) await put(`kv/data/${name}/a`);
+    const granted = ["kv/good", "kv/goood", "vk/good"].map((prefix) => ({ prefix, maxAge: "90d" }));
+    await grant(granted);
+    const clients = Clients.parse({ secrets: [...granted, { prefix: "kv/denied", maxAge: "90d" }] });
+    await using watch = await startCachedWatch({ nodes: server.nodes, rootToken: env.TOKEN }, { clients });
+
+    for (let turns = 0; turns < 20; turns++) await watch.scrape(150_000);
+    const page = await watch.scrape();
+
+    expect(valuesOf(page, "secrets_checked")).toEqual([1, 0, 0, 0]);
+    expect(valuesOf(page, "prefix_misconfigured")).toEqual([1, 1, 1]);
+  });
+
   it("keeps to the request budget during and after the first walk", async () => {
     await Promise.all(Array.from({ length: 40 }, async (_, at) => await put(`kv/data/many/${at % 2}/${at}`)));
     const secrets = [{ prefix: "kv/many", maxAge: "1d" }];

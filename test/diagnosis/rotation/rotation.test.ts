@@ -130,7 +130,7 @@ describe("the age of secrets", () => {
   it("is not checked beyond the limit of its memory, but goes on reading", async () => {
     const summary = await watchKv(many(20_001, 91)).after(4);
 
-    expect(summary?.gap?.kind).toBe("failed");
+    expect(summary).toMatchObject({ gap: { kind: "failed" }, isMisconfigured: true });
     expect(summary?.overdue).toBeGreaterThan(100);
   });
 
@@ -148,6 +148,22 @@ describe("the age of secrets", () => {
       [20, 0, 0, 1],
       [20, 0, 0, 0],
     ]);
+  });
+
+  it.each([
+    ["has a mistyped folder", "kv/typo", undefined, 1],
+    ["has a mistyped mount", "typo/f0", undefined, 1],
+    ["is denied", "kv", "denied", 1],
+    ["times out", "kv", "timeout", 0],
+    ["is on a DR secondary", "kv", "refused", 0],
+    ["is still being walked", "kv", undefined, 0],
+  ] as const)("is reported as misconfigured or not if it %s", async (_, prefix, reason, value) => {
+    const kv = watchKv(many(500, 1), parsePrefixes({ prefix }));
+    kv.fail = (path) => (reason !== undefined && path !== "sys/mounts" ? failure(reason) : undefined);
+    await kv.poll();
+    const family = clientFamilies(kv.evaluation()).find(({ name }) => name === "sealwatch_prefix_misconfigured");
+
+    expect(family?.samples.map((sample) => sample.value)).toEqual(value === 1 ? [1] : []);
   });
 
   it("is listed after newer warnings", async () => {

@@ -53,6 +53,8 @@ describe("the series of the exporter", () => {
       // Only with clients: test/diagnosis/outcomes.
       "sealwatch_mount_failures_total",
       "sealwatch_mount_successes_total",
+      // Only with clients.secrets: test/diagnosis/rotation.
+      "sealwatch_prefix_misconfigured",
       // Only with two problems at once: test/diagnosis/guards/safe-advice.core.test.ts.
       "sealwatch_problem_advice_withheld",
       // Only with clients.secrets: test/diagnosis/rotation.
