@@ -33,7 +33,11 @@ groups:
             Next: do not restore the key or the access to it, because {{ $labels.vault_cluster }} was sealed on purpose
             ({{ . | first | label "run" }}). When the incident is over, lift the seal with reopen-after-seal.
             {{- else }}
-            Next: do not restart, drain or upgrade any node. Open the runbook, and wake the owner of the key.{{ end }}
+            {{- if printf "sealwatch_problem_advice_withheld{vault_cluster=%q,problem='key-service-away'}" $labels.vault_cluster | query }}
+            Next: do not restart any node. Restore the access to the key only if `sealwatch status` or its run asks for it.
+            {{- else }}
+            Next: {{/* helps */}}{{ with printf "sealwatch_problem{vault_cluster=%q,problem=~'key-service-away'}" $labels.vault_cluster | query }}{{ $found := first . }}{{ if eq $found.Labels.problem "key-service-away" }}{{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='key-service-away'}` $found.Labels.vault_cluster $found.Labels.vault_node | query }}Test the key from a node, and restore the access that fails: {{ $labels.vault_cluster }} usually notices within a minute, but can take ten. If the KMS is healthy, the seal's token or permission has expired: try a new one, and write it into every node's configuration file. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Test the key from a node, and restore the access that fails: {{ $labels.vault_cluster }} usually notices within a minute, but can take ten. If the KMS is healthy, the seal's token or permission has expired: try a new one, and write it into every node's configuration file. Only then restart one standby after the other, the leader last.{{ end }} No restart now: a node that restarts now stays sealed, or does not start at all.{{ end }}{{ else -}}
+            do not restart, drain or upgrade any node. Open the runbook, and wake the owner of the key.{{ end }}{{ end }}{{ end }}
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/kms-unavailable?cluster={{ $labels.vault_cluster | urlquery }}"
 
       - alert: VaultSealBackendFailing

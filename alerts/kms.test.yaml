@@ -546,7 +546,21 @@ tests:
       - { series: 'sealwatch_problem_advice_withheld{vault_cluster="prod",problem="kms-key-disabled"}', values: "1x6" }
       - series: 'sealwatch_problem_advice_withheld{vault_cluster="prod",problem="seal-backend-fails"}'
         values: "1x6"
+      - { series: 'sealwatch_kms_healthy{vault_cluster="prod"}', values: "0x6" }
+      - { series: 'sealwatch_problem_advice_withheld{vault_cluster="prod",problem="key-service-away"}', values: "1x6" }
     alert_rule_test:
+      - eval_time: 6m
+        alertname: VaultKmsUnavailable
+        exp_alerts:
+          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod }
+            exp_annotations:
+              summary: prod cannot use its auto-unseal KMS
+              description: >-
+                The active node of prod cannot use its KMS or HSM. Unsealed nodes keep running; one that restarts now
+                stays sealed or does not start. Unsealed: unknown of unknown.
+                Next: do not restart any node. Restore the access to the key only if `sealwatch status` or its run asks
+                for it.
+              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
       - eval_time: 6m
         alertname: VaultKmsKeyDisabled
         exp_alerts:
