@@ -100,7 +100,8 @@ describe("an Alertmanager that hides its URLs", () => {
   const ALLOWED = /^problem test-alert: not sent: the server's store/u;
 
   it.each([
-    { has: "only sealwatch", receiver: ours("sealwatch"), says: [/^ok .*routes all/u, ALLOWED] },
+    { has: "only sealwatch", receiver: ours("sealwatch"), fallback: "nobody", says: [/^ok .*routes all/u, ALLOWED] },
+    { has: "a pager that our route bypasses", receiver: ours("sealwatch"), says: [/^warning .*pager/u, ALLOWED] },
     {
       has: "another name",
       receiver: ours("bot"),
@@ -111,6 +112,7 @@ describe("an Alertmanager that hides its URLs", () => {
       has: "the configured name",
       receiver: ours("bot"),
       api: { receiver: "bot" },
+      fallback: "nobody",
       says: [/^ok .*receiver bot$/u, ALLOWED],
     },
     {
@@ -128,6 +130,7 @@ describe("an Alertmanager that hides its URLs", () => {
       has: "the operator's route",
       receiver: ours("vault/sw/sealwatch"),
       matchers: ['namespace="vault"', 'runbook!=""'],
+      fallback: "nobody",
       says: [/^ok .*if Prometheus labels them namespace=vault$/u, ALLOWED],
     },
     {
@@ -136,9 +139,9 @@ describe("an Alertmanager that hides its URLs", () => {
       matchers: ["a in b"],
       says: [/routes cannot be read/u, /not known who/u],
     },
-  ])("with $has", async ({ receiver, api, after = [], matchers = [], says }) => {
-    const route = { receiver: "pager", routes: [{ receiver: receiver.name, matchers, continue: true }, ...after] };
-    const status = { config: { original: stringify({ route, receivers: [pager, receiver] }) } };
+  ])("with $has", async ({ receiver, api, after = [], matchers = [], fallback = "pager", says }) => {
+    const route = { receiver: fallback, routes: [{ receiver: receiver.name, matchers, continue: true }, ...after] };
+    const status = { config: { original: stringify({ route, receivers: [{ name: "nobody" }, pager, receiver] }) } };
     await using server = await startRawServer((response, request) =>
       json(200, request.url.endsWith("status") ? status : [])(response, request),
     );

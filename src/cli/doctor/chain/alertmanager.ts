@@ -197,11 +197,12 @@ function evaluateRouteCoverage(target: Target, { rules, clusters }: Alerts): Ver
 /** Alertmanager uses its default receiver only for an alert that no route matches, and sealwatch pages no one. */
 function findDiverted({ routing, ours }: Target, { rules, clusters }: Alerts, added: Labels): readonly string[] {
   const isOurs = (name: string): boolean => ours.some((each) => each.name === name);
-  const fallback = routing.receivers.find(({ name }) => name === routing.root.receiver);
+  const receiverOf = (name: string) => routing.receivers.find((each) => each.name === name);
+  const fallback = receiverOf(routing.root.receiver);
   if (fallback === undefined || fallback.integrations === 0 || isOurs(fallback.name)) return [];
   const isDiverted = ({ alert, labels }: Rule, cluster: string): boolean =>
     routesOf(routing.root, { ...added, ...labels, alertname: alert, vault_cluster: cluster } as Labels).every(
-      ({ receiver }) => isOurs(receiver),
+      ({ receiver }) => isOurs(receiver) && receiverOf(receiver)?.integrations === 1,
     );
   return rules
     .filter((rule) => rule.labels.severity === "critical" && clusters.some((cluster) => isDiverted(rule, cluster)))
