@@ -5,6 +5,7 @@
  */
 import { readFile, writeFile } from "node:fs/promises";
 import type { Command } from "commander";
+import { request } from "undici";
 import { createTerminal, type Io } from "../../src/cli/io.ts";
 import { createProgram, main } from "../../src/cli/main.ts";
 
@@ -14,6 +15,8 @@ export type Line = {
   /** As soon as this is printed the command is interrupted, as by Ctrl-C; a server after it gave the page of `get`. */
   readonly until?: string | undefined;
   readonly get?: string | undefined;
+  /** The `Host` header of that request. */
+  readonly host?: string | undefined;
   /** What a person types; without it nobody is there. */
   readonly typed?: readonly string[] | undefined;
   /** Variables for this line alone. */
@@ -31,12 +34,12 @@ export type CommandResult = {
 /** Stops only what hangs: on a busy machine the demo may need a minute to start. */
 const LONGEST_MS = 120_000;
 
-async function runLine({ args, until, get, typed, env }: Line): Promise<CommandResult> {
+async function runLine({ args, until, get, host, typed, env }: Line): Promise<CommandResult> {
   const result = { out: "", err: "", page: "" };
   const controller = new AbortController();
   const end = async (): Promise<void> => {
     const address = /listens on (?<address>\S+)/u.exec(result.err)?.groups?.["address"] ?? "";
-    if (get !== undefined) result.page = await (await fetch(address + get)).text();
+    if (get !== undefined) result.page = await (await request(address + get, { headers: { host } })).body.text();
     controller.abort();
     process.emit("SIGTERM", "SIGTERM");
   };

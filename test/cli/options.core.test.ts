@@ -206,6 +206,14 @@ const cases: Readonly<Record<string, Case>> = {
 
   "serve --web-config-file": { with: "serve --web-config-file no-logins.yaml", shows: /no-logins\.yaml/u },
   "serve --health-listen": { with: "serve --health-listen 9411", shows: /"9411": it is not host:port/u },
+  "serve --allowed-hosts": {
+    without: "serve --allowed-hosts=other.example.org",
+    with: "serve --allowed-hosts=vault.example.org",
+    until: "listens on",
+    get: "/exporter",
+    host: "vault.example.org",
+    shows: ({ page }) => page.includes("need loopback or a credential"),
+  },
   "serve --compat-metrics": {
     without: "serve",
     with: "serve --compat-metrics",
@@ -574,11 +582,11 @@ beforeAll(async () => {
   const carries = ({ until }: Case): number => Number(until !== undefined);
   const envOf = (line: string) => (line.startsWith("init") ? { VAULT_ADDR: nodes[0]?.address } : {});
   const lines = new Map<string, Line>();
-  for (const { without, with: line, until, get, typed } of Object.values(cases).toSorted(
+  for (const { without, with: line, until, get, host, typed } of Object.values(cases).toSorted(
     (left, right) => carries(left) - carries(right),
   ))
     for (const each of [without, line])
-      if (each !== undefined) lines.set(each, { args: each.split(" "), until, get, typed, env: envOf(each) });
+      if (each !== undefined) lines.set(each, { args: each.split(" "), until, get, host, typed, env: envOf(each) });
   for (const [, line] of forms) lines.set(line, { args: line.split(" ") });
   await writeFile(join(directory, "lines.json"), JSON.stringify([...lines.values()]));
   const child = fileURLToPath(new URL("lines-process.ts", import.meta.url));
