@@ -94,9 +94,9 @@ describeWith(["openbao"], "the line with which a node has exited (P18)", () => {
 
   it("stays out of a channel with a guest, and a person with a role sees it under Details", async () => {
     fixture.slack.changeUser(PEOPLE.mallory, { account: "guest" });
-    await (
-      await fixture.stopApp()
-    )();
+    const startAgain = await fixture.stopApp();
+    await startAgain();
+    await waitFor("the line on the page", async () => (await get("/", "dave")).includes("tracer") || undefined);
     const { slack, details } = await runUntilTask();
     fixture.slack.changeUser(PEOPLE.mallory, { account: "member" });
 
