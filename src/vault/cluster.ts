@@ -5,13 +5,11 @@ import type { NodeDiscovery } from "./discovery/node-discovery.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";
 import type { RequestBudget } from "./request-budget.ts";
 import type { ResponseCache } from "./response-cache.ts";
+import type { KnownNodes } from "./live-nodes.ts";
 import type { VaultNode } from "./node.ts";
 import type { OneAddress } from "./one-address/one-address.ts";
 
 /** A configured cluster: its nodes, which of them is active, and whether it is still the same cluster. */
-/** What earlier polls have seen: how many nodes the cluster has, and their names, the most recent first. */
-export type KnownNodes = { readonly count: number; readonly names: readonly string[] };
-
 export type VaultCluster = {
   /** The name in the configuration, and the label `vault_cluster`. */
   readonly name: string;
@@ -22,7 +20,7 @@ export type VaultCluster = {
    * object until the nodes change.
    */
   readonly nodes: readonly VaultNode[];
-  /** From the configuration, else the highest number of nodes since the start, missing ones included. */
+  /** From the configuration, else the highest number of nodes that was seen, missing ones included. */
   readonly expectedNodes: number;
   /** While discovery finds too few nodes, the most recent of these stay in `nodes` as unreachable. */
   readonly expectNodes?: (known: KnownNodes | undefined) => void;

@@ -2,9 +2,11 @@ import { isDeepStrictEqual } from "node:util";
 import { sameServer } from "../lib/address.ts";
 import { toFailure, type Failure } from "../lib/failure.ts";
 import type { VaultTransport } from "./call.ts";
-import type { KnownNodes } from "./cluster.ts";
 import type { MissingReason } from "./discovery/node-discovery.ts";
 import { createVaultNode, type VaultNode } from "./node.ts";
+
+/** What earlier polls have seen: how many nodes the cluster has, and their names, the most recent first. */
+export type KnownNodes = { readonly count: number; readonly names: readonly string[] };
 
 /** A configured or discovered node. */
 export type NodeAddress = {

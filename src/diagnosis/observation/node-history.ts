@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { isOlderVersion, parseVersion } from "../../lib/version.ts";
-import type { KnownNodes } from "../../vault/cluster.ts";
+import type { KnownNodes } from "../../vault/live-nodes.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { Dated } from "../facts/fact.ts";
 import { isNodeUnsealed, type Operations } from "../facts/operations.ts";
