@@ -23,8 +23,8 @@ describeWith(["openbao"], "the line with which a node has exited (P18)", () => {
   const get = async (path: string, person?: string) =>
     await (await fetch(fixture.app.address + path, { headers: person ? { "x-person": person } : {} })).text();
 
-  /** Starts `recover-cluster`, waits for its first task, and returns what was posted to Slack meanwhile. */
-  async function runUntilTask() {
+  /** Starts `recover-cluster`, waits for its first task and this text, and returns what was posted to Slack. */
+  async function runUntilTask(text = ":wrench:") {
     const from = fixture.slack.messages().length;
     const id = await begin(fixture, { command: "runbook recover-cluster cluster=prod" });
     const loaded = await waitForRun(
@@ -34,12 +34,12 @@ describeWith(["openbao"], "the line with which a node has exited (P18)", () => {
       ({ run }) => run.status === "open" && run.phase.name === "manual",
     );
     const sent = () => JSON.stringify(fixture.slack.messages().slice(from));
-    await waitFor("the task in Slack", async () => sent().includes(":wrench:") || undefined);
+    await waitFor("the task in Slack", async () => sent().includes(text) || undefined);
     await fixture.app.slack?.idle();
     const [task] = fixture.slack
       .messages()
       .slice(from)
-      .filter(({ text }) => text.includes(":wrench:"));
+      .filter((message) => message.text.includes(":wrench:"));
     const page = await get(`/runs/${id}`, "dave");
     const card = fixture.slack
       .messages()
@@ -97,11 +97,10 @@ describeWith(["openbao"], "the line with which a node has exited (P18)", () => {
     const startAgain = await fixture.stopApp();
     await startAgain();
     await waitFor("the line on the page", async () => (await get("/", "dave")).includes("tracer") || undefined);
-    const { slack, details } = await runUntilTask();
+    const { slack, details } = await runUntilTask("has guests");
     fixture.slack.changeUser(PEOPLE.mallory, { account: "member" });
 
     expect(slack).not.toContain("tracer");
-    expect(slack).toContain("has guests");
     expect(details).toContain("tracer");
   });
 
