@@ -67,14 +67,12 @@ describeOnBoth(["vault", "openbao", "openssl", "chromium"], "while Slack is unav
     await alice.page.getByRole("link", { name: "Sign in to start here" }).click();
     await alice.page.getByRole("button", { name: "Start here" }).click();
     await alice.page.getByText(/alice may not approve|started this run/u).waitFor();
-    await bob.page.goto(alice.page.url());
-    await bob.page.getByRole("link", { name: "Sign in" }).first().click();
+    await signInAtRun(bob, alice.page.url());
     await approve(bob.page);
     await bob.page.getByText("1 of 2").first().waitFor();
     expect([...bob.faults, ...(await flawsOf(bob.page))]).toEqual([]);
 
-    await carol.page.goto(bob.page.url());
-    await carol.page.getByRole("link", { name: "Sign in" }).first().click();
+    await signInAtRun(carol, bob.page.url());
     await approve(carol.page);
     await bob.page.getByRole("link", { name: /post-mortem/iu }).waitFor();
     expect(await bob.page.title()).toMatch(/^resolved/u);
@@ -155,6 +153,13 @@ describeOnBoth(["vault", "openbao", "openssl", "chromium"], "while Slack is unav
     expect(await page.getByLabel("For the timeline").inputValue()).toBe("half a thought");
   });
 });
+
+/** The run's page is refused until the person has signed in, and the browser reports that refusal as an error. */
+async function signInAtRun({ page, faults }: Awaited<ReturnType<typeof openPage>>, url: string): Promise<void> {
+  expect((await page.goto(url))?.status()).toBe(403);
+  await page.getByRole("link", { name: "Sign in" }).first().click();
+  expect(faults.splice(0).filter((fault) => !fault.includes("403"))).toEqual([]);
+}
 
 async function approve(page: Page): Promise<void> {
   await page.getByLabel("I have read the call").check();
