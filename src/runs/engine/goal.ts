@@ -1,7 +1,7 @@
 import { toFailure } from "../../lib/failure.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { mergeAnnotations } from "../../runbook/annotations.ts";
-import { isRepeatMarker } from "../../runbook/assembly/marks.ts";
+import { isRepeatMarker, PART_SUFFIX } from "../../runbook/assembly/marks.ts";
 import { goalSteps } from "../../runbook/goal.ts";
 import { allSteps, definitionPath, goalsOf, stepAtPath, plainPath } from "../../runbook/steps.ts";
 import { isInside, runbookAt, valuesAt } from "./blocks.ts";
@@ -54,6 +54,8 @@ function missesGoal(run: OpenRun, { id, kind, status, by }: StepRecord): boolean
 /** A person has skipped this work, and no goal shows that it was not needed. A skip with its own label is an answer. */
 function isSkippedUnverified(run: OpenRun, { id, kind, status, by }: StepRecord): boolean {
   if (status !== "skipped" || by === undefined || !WORK.has(kind)) return false;
+  // A part runs alone only in its tests. Its goal is that of the runbook which uses it.
+  if (run.runbook.id.endsWith(PART_SUFFIX)) return false;
   const step = stepAtPath(run, id);
   if (step !== undefined && "manual" in step && step.labels?.skip !== undefined) return false;
   if (latestRecord(run, plainPath(id))?.status === "done") return false;

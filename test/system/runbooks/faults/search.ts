@@ -24,7 +24,9 @@ export async function testsOf(id: string): Promise<readonly PreparedTest[]> {
 export function withoutGuards(prepared: PreparedTest): PreparedTest {
   const { runbook } = prepared.entry;
   const bare = JSON.stringify({ runbook }, (key, value: unknown) => {
-    if (key === "goal" || key === "remedy") return undefined;
+    if (key === "remedy") return undefined;
+    // Without any goal, the skipped work would end the run as not verified.
+    if (key === "goal" && Array.isArray(value)) return [{ ...value[0], expect: "true" }];
     const step = value as Marks | null;
     return step?.stops?.endsBlock === true ? { ...step, expect: "true" } : value;
   });
