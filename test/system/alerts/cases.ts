@@ -93,7 +93,7 @@ function fixtureOf({ alert, expr, for: wait }: Rule, example: Example): RuleFixt
     past,
     settle: waitSteps + past + 2,
     firing: `ALERTS{alertname="${alert}",alertstate="firing"}`,
-    isOfCluster: code.includes("vault_cluster"),
+    isOfCluster: code.includes("vault_cluster") && JSON.stringify(example).includes("vault_cluster"),
   };
 }
 
