@@ -66,7 +66,7 @@ function endsInValue(before: string): boolean {
 }
 
 /** Docker Compose pads the name of a service. Its output may itself be behind the tag of a syslog or of `grep`. */
-const PADDED_NAME = /(?<=(?:^|: ?)[a-z][\w.-]*) +\|/iu;
+const PADDED_NAME = /(?<name>(?:^|: ?)[a-z][\w.-]*) +\|/iu;
 
 /**
  * hclog begins each line of a value with `|`, and Go indents the further lines of a panic with a tab. In a prefix, these
@@ -79,5 +79,5 @@ export function isInBlock(line: string): boolean {
   const length = commonPrefixLength(line);
   const rest = line.slice(length);
   if (isContinuation(rest) && (length === 0 || rest.startsWith(" "))) return true;
-  return BLOCK_MARK.test(line.slice(0, MAX_PREFIX).replace(PADDED_NAME, "|"));
+  return BLOCK_MARK.test(line.slice(0, MAX_PREFIX).replace(PADDED_NAME, "$<name>|"));
 }
