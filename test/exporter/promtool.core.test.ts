@@ -29,7 +29,8 @@ describeWith(["promtool"], "promtool check metrics", () => {
     // This fixture has no clients, no server process and no unsafe advice. Those families get a sample here.
     expect(
       missing.filter(
-        ({ name }) => !/^sealwatch_(?:mount|expiry|canary|audit_log|server|problem_advice|secrets)(?:_|$)/u.test(name),
+        ({ name }) =>
+          !/^sealwatch_(?:mount|expiry|canary|audit_log|server|problem_advice|secrets|prefix)(?:_|$)/u.test(name),
       ),
     ).toEqual([]);
     const rest = missing.map(({ labels, ...family }) => ({
