@@ -25,7 +25,7 @@ describe("bad input", () => {
     config = join(directory.path, "sealwatch.yaml");
     const runbooks = join(directory.path, "runbooks");
     runbook = join(runbooks, "sealed-node.yaml");
-    await cp(join(packageRoot, "runbooks"), runbooks, { recursive: true });
+    await cp(join(packageRoot, "runbooks", "sealed-node.yaml"), runbook);
     await writeFile(
       config,
       stringify({
