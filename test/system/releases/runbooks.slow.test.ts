@@ -23,6 +23,11 @@ const CORRECTED: Readonly<Record<string, readonly string[]>> = {
   "1.0.0 runbooks/seal-migration.test.yaml": ["a key that is about to be deleted is refused"],
 };
 
+/** Runbooks without a goal used to end as resolved although people had skipped their work (P14). */
+function resolvedSkippedWork({ timeline }: { readonly timeline: readonly string[] }): boolean {
+  return /RunFinished +Not verified: .* was not carried out/u.test(timeline.at(-1) ?? "");
+}
+
 describe.each(RELEASES)("the runbook tests of version %s", (version) => {
   const files = releasedFiles(version);
   let directory: TemporaryDirectory;
@@ -40,10 +45,13 @@ describe.each(RELEASES)("the runbook tests of version %s", (version) => {
   it.each(Object.keys(files).filter((path) => path.endsWith(".test.yaml")))("%s plays as before", async (path) => {
     const { out, err } = await call(["runbook", "test", "--json", join(directory.path, path)]);
     const tests = (JSON.parse(out) as { results: SuiteResult[] }).results.flatMap((result) => result.tests);
-    const changed = tests.filter(({ flops }) => flops.length > 0);
+    const corrected = CORRECTED[`${version} ${path}`] ?? [];
+    const changed = tests.filter(
+      ({ name, flops }) => flops.length > 0 && (corrected.includes(name) || !flops.every(resolvedSkippedWork)),
+    );
 
     expect(err).toBe("");
     expect(tests.length).toBeGreaterThan(0);
-    expect(changed.map(({ name }) => name)).toEqual(CORRECTED[`${version} ${path}`] ?? []);
+    expect(changed.map(({ name }) => name)).toEqual(corrected);
   });
 });
