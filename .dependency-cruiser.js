@@ -7,14 +7,16 @@ import manifest from "./package.json" with { type: "json" };
 /** The folders of src, innermost first. A folder knows only those before it, their types included, so there is no circle. */
 export const rooms = [
   "lib",
+  "vocabulary",
+  "redaction",
   "runbook",
   "people",
   "config",
+  "kubernetes",
   "vault",
   "cloud",
   "backup",
   "kms",
-  "kubernetes",
   "audit-log",
   "server-log",
   "diagnosis",
@@ -33,24 +35,28 @@ export const rooms = [
   "cli",
 ];
 
+/** Every part may import these. */
+const shared = ["lib", "vocabulary", "redaction"];
+
 /** The core decides and never does: no `node:*`, and not even the types of the parts outside it. */
-const core = ["lib", "lib/document", "runbook/expression", "runbook", "people/access", "runs/engine"];
+const core = [...shared, "lib/document", "runbook/expression", "runbook", "people/access", "runs/engine"];
 
 const pure = (imports, packages = []) => ({ imports, packages, io: false });
 const edge = (imports, packages = []) => ({ imports, packages, io: true });
 
 /**
  * For each part: the parts whose values it may import, its npm packages, and whether it may use `node:*`.
- * A subfolder that has its own line is not covered by the line of its folder. Every part may import `lib`.
+ * A subfolder that has its own line is not covered by the line of its folder.
  */
 export const parts = {
   lib: pure([]),
   "lib/document": pure([], ["yaml", "zod"]),
   "lib/files": edge([]),
-  "lib/kubernetes": edge([], ["@kubernetes/client-node"]),
   "lib/metrics": edge([], ["prom-client"]),
   "lib/package": edge([]),
   "lib/wire": edge(["lib/files"], ["undici"]),
+  vocabulary: pure([]),
+  redaction: pure([]),
   runbook: pure(["lib/document", "runbook/expression"], ["re2js", "zod"]),
   "runbook/expression": pure([], ["@marcbachmann/cel-js", "zod"]),
   "runbook/catalog": edge(["lib/document", "lib/files", "lib/package", "runbook"]),
@@ -60,7 +66,7 @@ export const parts = {
   "people/lookup": pure(["people/access", "people/identity"]),
   config: edge(["lib/document", "lib/files", "runbook", "runbook/expression", "people/access"], ["croner", "zod"]),
   vault: edge(["lib/files", "lib/wire"], ["node-vault", "zod"]),
-  "vault/discovery": edge(["lib/kubernetes"], ["@kubernetes/client-node"]),
+  "vault/discovery": edge(["kubernetes/client"], ["@kubernetes/client-node"]),
   "vault/telemetry": edge([]),
   cloud: edge(
     ["lib/wire"],
@@ -74,16 +80,17 @@ export const parts = {
     ],
   ),
   backup: edge(
-    ["lib/files", "lib/kubernetes", "lib/wire", "vault/endpoints", "cloud"],
+    ["lib/files", "kubernetes/client", "lib/wire", "vault/endpoints", "cloud"],
     ["@aws-sdk/client-s3", "@azure/storage-blob", "@google-cloud/storage", "google-auth-library", "zod"],
   ),
   "backup/drill": edge(["lib/files", "lib/wire", "vault", "backup", "backup/drill/pod"], ["zod"]),
   "backup/drill/pod": edge(
-    ["lib/kubernetes", "lib/wire", "vault", "backup/drill"],
+    ["kubernetes/client", "lib/wire", "vault", "backup/drill"],
     ["@kubernetes/client-node", "ws", "zod"],
   ),
   kms: edge(["lib/wire", "vault", "cloud"], ["@aws-sdk/client-kms", "@azure/keyvault-keys", "zod"]),
-  kubernetes: edge(["lib/kubernetes"], ["@kubernetes/client-node", "zod"]),
+  kubernetes: edge(["kubernetes/client"], ["@kubernetes/client-node", "zod"]),
+  "kubernetes/client": edge([], ["@kubernetes/client-node"]),
   "audit-log": edge(["vault/endpoints", "audit-log/activity"], ["zod"]),
   "audit-log/activity": edge(["audit-log"], ["zod"]),
   "server-log": pure(["audit-log"], ["zod"]),
@@ -210,20 +217,20 @@ const order = (room, index) =>
     `${room}/ may know only the folders before it in \`rooms\`. Declare the type here; the outer folder will fit it.`,
   );
 
-const independenceRule = ([room, other, shared]) =>
+const independenceRule = ([room, other, home]) =>
   rule(
     `${room}-without-${other}`,
     { path: `^src/${room}/` },
     { path: `^src/${other}/` },
-    `${room}/ does not know ${other}/, not even its types. Move what both need down to ${shared}.`,
+    `${room}/ does not know ${other}/, not even its types. Move what both need down to ${home}.`,
   );
 
 const importsOf = (part) =>
   rule(
     `imports-of-${part}`,
     { path: filesOf(part) },
-    { path: "^src/", pathNot: ["lib", part, ...parts[part].imports].map(filesOf), ...values },
-    `${part} may import values from lib and from: ${listed(parts[part].imports)}. Take the rest as a parameter; src/app passes it.`,
+    { path: "^src/", pathNot: [...shared, part, ...parts[part].imports].map(filesOf), ...values },
+    `${part} may import values from: ${listed([...shared, ...parts[part].imports])}. Take the rest as a parameter; src/app passes it.`,
   );
 
 const packagesOf = (part) =>

@@ -16,7 +16,7 @@ import type { Problem } from "../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../src/exporter/registry.ts";
 import { builtinRunbooks, packageRoot } from "../src/lib/package/files.ts";
-import { mergePolicy, renderPolicy, withinScope } from "../src/lib/vault-policy.ts";
+import { mergePolicy, renderPolicy, withinScope } from "../src/vocabulary/vault-policy.ts";
 import { runbookTestJsonSchema } from "../src/runbook-test/test-file.ts";
 import { loadWithShipped } from "../src/app/load-settings.ts";
 import { SNAPSHOT_POLICY } from "../src/vault/endpoints/raft.ts";

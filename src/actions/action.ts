@@ -1,11 +1,11 @@
 import type { z } from "zod";
 import type { Clock, Timestamp } from "../lib/clock.ts";
-import type { Danger } from "../lib/danger.ts";
+import type { Danger } from "../vocabulary/danger.ts";
 import { FailureError, type Failure } from "../lib/failure.ts";
 import type { Json } from "../lib/json.ts";
-import type { KubernetesNeed } from "../lib/kubernetes-role.ts";
-import type { ForbiddableRemedy } from "../lib/remedy.ts";
-import type { PolicyRule } from "../lib/vault-policy.ts";
+import type { KubernetesNeed } from "../vocabulary/kubernetes-role.ts";
+import type { ForbiddableRemedy } from "../vocabulary/remedy.ts";
+import type { PolicyRule } from "../vocabulary/vault-policy.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { ActionServices } from "./services.ts";
 

@@ -1,8 +1,8 @@
 import { FailureError } from "../lib/failure.ts";
-import type { KubernetesNeed } from "../lib/kubernetes-role.ts";
-import { REMEDY_CHECK } from "../lib/manual-remedy.ts";
+import type { KubernetesNeed } from "../vocabulary/kubernetes-role.ts";
+import { REMEDY_CHECK } from "../vocabulary/manual-remedy.ts";
 import { suggestion } from "../lib/nearest.ts";
-import { mergePolicy, withinScope, type PolicyRule, type PolicyScope } from "../lib/vault-policy.ts";
+import { mergePolicy, withinScope, type PolicyRule, type PolicyScope } from "../vocabulary/vault-policy.ts";
 import { goalSteps } from "../runbook/goal.ts";
 import type { Runbook } from "../runbook/schema.ts";
 import { calledBy } from "../runbook/scope.ts";

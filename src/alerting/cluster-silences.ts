@@ -1,12 +1,12 @@
 import type { Config } from "../config/schema.ts";
 import type { Clock, Timestamp } from "../lib/clock.ts";
-import { everyName, whyNotUsable, type ClusterNames } from "../lib/cluster-names.ts";
+import { everyName, whyNotUsable, type ClusterNames } from "../vocabulary/cluster-names.ts";
 import { formatDuration, parseDuration } from "../lib/duration.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { findSecret } from "../lib/secret.ts";
-import { silenceStart } from "../lib/silence-start.ts";
+import { silenceStart } from "../vocabulary/silence-start.ts";
 import { explainDenial, type AccessRequirement, type Actor } from "../people/access/person.ts";
 import type { AlertmanagerClient } from "./alertmanager.ts";
 import { SILENCING_ROLE, writeTerminalAuthor } from "./records/silences.ts";

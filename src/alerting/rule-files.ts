@@ -2,7 +2,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { z } from "zod";
-import { ALERT_THRESHOLDS } from "../lib/alert-thresholds.ts";
+import { ALERT_THRESHOLDS } from "../vocabulary/alert-thresholds.ts";
 import { packageRoot } from "../lib/package/files.ts";
 
 /** A file of Prometheus' alert rules, such as `seal.rules.yaml`. */

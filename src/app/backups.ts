@@ -9,7 +9,7 @@ import { createBackupWatch, type BackupWatch } from "../backup/watch.ts";
 import type { Backup } from "../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { withDeadline } from "../lib/deadline.ts";
-import { identifyCluster } from "../lib/identify-cluster.ts";
+import { identifyCluster } from "../vocabulary/identify-cluster.ts";
 import { createLiveList } from "../lib/live-list.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import { credentialsOf } from "./aws-credentials.ts";

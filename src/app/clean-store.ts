@@ -9,7 +9,7 @@ import { cacheAge, type Clock } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import { isRecord, parseJson } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
-import { REDACTION } from "../lib/redaction-version.ts";
+import { REDACTION } from "../redaction/redaction-version.ts";
 import type { AlertFact, AlertGroup, RecordStore } from "../runs/runner/ports.ts";
 import type { Store } from "../runs/store/store.ts";
 

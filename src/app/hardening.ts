@@ -7,7 +7,7 @@ import { readCluster, type ClusterReading, type ReadOptions } from "../diagnosis
 import { createReads } from "../exporter/cluster-reads.ts";
 import type { HardeningOptions } from "../exporter/collectors/hardening.ts";
 import { readPodPlacement } from "../kubernetes/pod-placement.ts";
-import type { KubernetesLogin } from "../lib/kubernetes.ts";
+import type { KubernetesLogin } from "../kubernetes/client.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { discoveredStatefulSet } from "../vault/discovery/create-discovery.ts";
 import { readPodNetwork } from "../vault/discovery/network-policies.ts";

@@ -16,7 +16,7 @@ import { abortable, finishesInTime, withDeadline } from "../lib/deadline.ts";
 import type { Logger } from "../lib/logger.ts";
 import { buildName } from "../lib/package/files.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
-import { siteOf, withOperator } from "../lib/site.ts";
+import { siteOf, withOperator } from "../vocabulary/site.ts";
 import { createRecordedPromotions } from "../runs/runner/recorded-promotions.ts";
 import { createRecordedRuns } from "../runs/runner/recorded-runs.ts";
 import type { VaultCluster } from "../vault/cluster.ts";

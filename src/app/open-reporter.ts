@@ -2,7 +2,7 @@ import { pollUntilDecided } from "../diagnosis/poll-until-decided.ts";
 import { withOfferedRunbook } from "../diagnosis/advice/offered-runbook.ts";
 import { createReporter, type Reporter } from "../diagnosis/reports/reporter.ts";
 import { limitDutyCycle } from "../lib/cache.ts";
-import { resolveSecretPrefix } from "../lib/secret-prefix.ts";
+import { resolveSecretPrefix } from "../vocabulary/secret-prefix.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { createPollCluster, createReadAnew } from "./diagnose.ts";
 import type { MonitoringContext } from "./monitoring.ts";

@@ -1,6 +1,6 @@
 import { readAlertNames } from "../alerting/alert-names.ts";
 import { createClusterSilences, type ClusterSilences } from "../alerting/cluster-silences.ts";
-import { clusterNames } from "../lib/cluster-names.ts";
+import { clusterNames } from "../vocabulary/cluster-names.ts";
 import type { SecretEnvironment } from "../lib/files/read-secret.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Actor } from "../people/access/person.ts";

@@ -7,7 +7,7 @@ import { buildStatusView } from "../diagnosis/views/status-view.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import { createIncidents } from "../incidents/read-incidents.ts";
 import { cacheFirstSuccess } from "../lib/cache.ts";
-import { siteOf, type Site } from "../lib/site.ts";
+import { siteOf, type Site } from "../vocabulary/site.ts";
 import { trimTrailingSlashes } from "../lib/slashes.ts";
 import type { Role } from "../people/access/person.ts";
 import { shortagesOf } from "../runs/engine/approver-shortage.ts";

@@ -4,7 +4,7 @@ import type { Config } from "../config/schema.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import type { SecretEnvironment } from "../lib/files/read-secret.ts";
-import { resolveSecretPrefix } from "../lib/secret-prefix.ts";
+import { resolveSecretPrefix } from "../vocabulary/secret-prefix.ts";
 import {
   isRequired,
   mergePolicy,
@@ -12,7 +12,7 @@ import {
   withChildNamespaces,
   withinScope,
   type PolicyRule,
-} from "../lib/vault-policy.ts";
+} from "../vocabulary/vault-policy.ts";
 import { secretMetadataPolicy } from "../vault/endpoints/kv.ts";
 import { pkiPolicy } from "../vault/endpoints/pki.ts";
 import { TOKEN_LOOKUP_POLICY } from "../vault/endpoints/tokens.ts";

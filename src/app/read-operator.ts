@@ -1,8 +1,8 @@
 import type { Config } from "../config/schema.ts";
 import type { Workload } from "../kubernetes/workload.ts";
 import { cachedRead } from "../lib/cache.ts";
-import type { OperatorFacts } from "../lib/kubernetes-operators.ts";
-import type { KubernetesLogin } from "../lib/kubernetes.ts";
+import type { OperatorFacts } from "../vocabulary/kubernetes-operators.ts";
+import type { KubernetesLogin } from "../kubernetes/client.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
 import { systemClock } from "./system.ts";
 

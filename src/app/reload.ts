@@ -6,7 +6,7 @@ import type { LastGood } from "../lib/document/last-good.ts";
 import { formatFinding, type Finding, type SkippedConfigPart } from "../lib/finding.ts";
 import { canonicalJson, type Json } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
-import type { RefusedReload } from "../lib/refused-reload.ts";
+import type { RefusedReload } from "../vocabulary/refused-reload.ts";
 import type { BrokenRunbook } from "../runbook/broken-runbook.ts";
 import { createCurrentCatalog, type CurrentCatalog } from "../runbook/catalog/current.ts";
 import type { ConfigSettings } from "./load-settings.ts";

@@ -6,7 +6,7 @@ import type { Backup } from "../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { FailureError } from "../lib/failure.ts";
 import type { SecretEnvironment } from "../lib/files/read-secret.ts";
-import type { PolicyRule } from "../lib/vault-policy.ts";
+import type { PolicyRule } from "../vocabulary/vault-policy.ts";
 import type { RecordStore } from "../runs/runner/ports.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { snapshotAutoStatus } from "../vault/endpoints/raft.ts";

@@ -3,7 +3,7 @@ import type { DeliverySource } from "../diagnosis/delivery/source.ts";
 import type { DeliveryReport } from "../kubernetes/delivery/report.ts";
 import { cacheAge } from "../lib/clock.ts";
 import { finishesInTime } from "../lib/deadline.ts";
-import type { KubernetesLogin } from "../lib/kubernetes.ts";
+import type { KubernetesLogin } from "../kubernetes/client.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
 import { systemClock } from "./system.ts";
 

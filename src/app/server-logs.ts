@@ -3,7 +3,7 @@ import type { LoginCounts } from "../audit-log/events/setup-period.ts";
 import type { Config } from "../config/schema.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { openWorkload } from "../kubernetes/open-workload.ts";
-import type { KubernetesLogin } from "../lib/kubernetes.ts";
+import type { KubernetesLogin } from "../kubernetes/client.ts";
 import type { RecordStore } from "../runs/runner/ports.ts";
 import type { ClusterLogs } from "../server-log/node-log.ts";
 import { AuditFollowers } from "../server-log/sources/audit-followers.ts";

@@ -1,7 +1,7 @@
 import { explainClusterMismatch, type WithKubernetes } from "../config/check-stateful-sets.ts";
 import { openWorkload } from "../kubernetes/open-workload.ts";
 import type { Workload } from "../kubernetes/workload.ts";
-import type { KubernetesLogin } from "../lib/kubernetes.ts";
+import type { KubernetesLogin } from "../kubernetes/client.ts";
 
 /** `config.clusters` is read for each request, because a reload may change them. */
 export function createWorkloads(

@@ -5,7 +5,7 @@ import { decodeText, EncodingError } from "../lib/decode-text.ts";
 import { FailureError, type FailureReason } from "../lib/failure.ts";
 import { parseJson } from "../lib/json.ts";
 import { parseUntrusted } from "../lib/parse-untrusted.ts";
-import { REVOCATION_LIST_NAME } from "../lib/revocation-list.ts";
+import { REVOCATION_LIST_NAME } from "../vocabulary/revocation-list.ts";
 import { RevocationList } from "./revocation-list.ts";
 
 /** `digest` is the hash of the list's file. */

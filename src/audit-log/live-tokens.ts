@@ -1,5 +1,5 @@
 import { FailureError, refusal } from "../lib/failure.ts";
-import type { PolicyRule } from "../lib/vault-policy.ts";
+import type { PolicyRule } from "../vocabulary/vault-policy.ts";
 import { sysAudit } from "../vault/endpoints/audit.ts";
 import { ownOrigin, tokenAccessors, tokenByAccessor } from "../vault/endpoints/tokens.ts";
 import { HASH_PREFIX } from "./audit-record.ts";

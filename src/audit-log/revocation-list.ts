@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Timestamp } from "../lib/clock.ts";
 import { toIso } from "../lib/iso-time.ts";
-import { REVOCATION_LIST_NAME } from "../lib/revocation-list.ts";
+import { REVOCATION_LIST_NAME } from "../vocabulary/revocation-list.ts";
 import type { ResolvedAccessors } from "./live-tokens.ts";
 import type { LogSearchResult } from "./search-log.ts";
 import type { Actor } from "./access-tally.ts";

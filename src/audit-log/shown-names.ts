@@ -1,5 +1,5 @@
-import { findRandomText, SHARE_LENGTH } from "../lib/find-random-text.ts";
-import { findLoginName } from "../lib/login-path.ts";
+import { findRandomText, SHARE_LENGTH } from "../redaction/find-random-text.ts";
+import { findLoginName } from "../redaction/login-path.ts";
 import { findSecret, REDACTED } from "../lib/secret.ts";
 import { redactName, toLocation, type Location } from "./activity/names.ts";
 import type { AuditRecord, NamedToken } from "./audit-record.ts";

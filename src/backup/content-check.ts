@@ -1,6 +1,6 @@
 import { constants, gunzipSync } from "node:zlib";
 import { Archived } from "../cloud/object-failures.ts";
-import { isLaterCopy } from "../lib/backups.ts";
+import { isLaterCopy } from "../vocabulary/backups.ts";
 import { SMALLEST_BYTES, type BackupObject, type UnverifiedReason, type Findings, type Flaw } from "./listing.ts";
 import { isHeader, timeInHeader } from "./snapshot/tar.ts";
 import { packingOf } from "./snapshot/unpack.ts";

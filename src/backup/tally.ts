@@ -1,4 +1,4 @@
-import { backupTime, isScheduled } from "../lib/backups.ts";
+import { backupTime, isScheduled } from "../vocabulary/backups.ts";
 import type { Attribution } from "./attribution.ts";
 import {
   SMALLEST_BYTES,

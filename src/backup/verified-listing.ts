@@ -1,4 +1,4 @@
-import { backupTime, isLaterCopy, isScheduled, newestScheduled } from "../lib/backups.ts";
+import { backupTime, isLaterCopy, isScheduled, newestScheduled } from "../vocabulary/backups.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import type { BackupListing, BackupObject, BrokenBackup, Damage, UnverifiedReason } from "./listing.ts";
 import type { VerifiedSnapshot } from "./read-snapshot.ts";

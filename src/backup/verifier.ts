@@ -1,4 +1,4 @@
-import { backupTime, isScheduled, mayBeUnfinished } from "../lib/backups.ts";
+import { backupTime, isScheduled, mayBeUnfinished } from "../vocabulary/backups.ts";
 import { formatBytes } from "../lib/bytes.ts";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
 import { abortable, withDeadline } from "../lib/deadline.ts";

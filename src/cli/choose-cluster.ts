@@ -1,6 +1,6 @@
 import type { ConfigSettings } from "../app/load-settings.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
-import { clusterNames, everyName, whyNotUsable } from "../lib/cluster-names.ts";
+import { clusterNames, everyName, whyNotUsable } from "../vocabulary/cluster-names.ts";
 
 /**
  * Returns the cluster that `--cluster` names, or the only cluster, or else an error message. A cluster with an invalid

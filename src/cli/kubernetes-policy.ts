@@ -7,8 +7,8 @@ import { scratchPodGrants } from "../backup/drill/pod/grants.ts";
 import type { Config } from "../config/schema.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { usedCollectors } from "../exporter/modules.ts";
-import { deliveryGrants } from "../lib/delivery-grants.ts";
-import { grantsFor, ownObjectsOf, PERMISSIONS, type Grant } from "../lib/kubernetes-role.ts";
+import { deliveryGrants } from "../vocabulary/delivery-grants.ts";
+import { grantsFor, ownObjectsOf, PERMISSIONS, type Grant } from "../vocabulary/kubernetes-role.ts";
 import { withIncluded } from "../runbook/catalog/load.ts";
 
 type InUse = Pick<Settings, "runbooks" | "config">;

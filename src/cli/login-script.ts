@@ -3,7 +3,7 @@ import { trimSlashes } from "../lib/slashes.ts";
 import type { Settings } from "../app/load-settings.ts";
 import type { Auth } from "../config/sections/auth.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
-import { renderPolicy } from "../lib/vault-policy.ts";
+import { renderPolicy } from "../vocabulary/vault-policy.ts";
 import { chooseCluster } from "./choose-cluster.ts";
 import { EXIT, type Io } from "./io.ts";
 import { BAO_FALLBACK, isReadOnly, mintingCommands, mintings, policyRules, programOf } from "./subcommands/policy.ts";

@@ -1,6 +1,6 @@
 import type { LogQuote } from "../diagnosis/logs/log-quote.ts";
 import { runCommand, type NextAction } from "../diagnosis/advice/next-action.ts";
-import { quotesAbove } from "../lib/select-quotes.ts";
+import { quotesAbove } from "../vocabulary/select-quotes.ts";
 import { completeCommands, type Advising } from "./io.ts";
 
 /** The lines that `status` and `doctor` print for the next action: first the quoted log lines, then the action. */

@@ -1,5 +1,5 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
-import { RESPONSE_PREFIX, placeholdersIn } from "../lib/placeholders.ts";
+import { RESPONSE_PREFIX, placeholdersIn } from "../vocabulary/placeholders.ts";
 import { RESERVED_NAMES } from "../runbook/expression/types.ts";
 import { compilePattern } from "../runbook/pattern.ts";
 import { isSecretName } from "./secret-name.ts";

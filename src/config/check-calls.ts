@@ -10,7 +10,7 @@ import {
   placeholdersIn,
   policyPath,
   wholePlaceholder,
-} from "../lib/placeholders.ts";
+} from "../vocabulary/placeholders.ts";
 import { inputDefault, readInputValue } from "../runbook/input-value.ts";
 import { checkOutputs, checkProof, patternMistake, type Mistake } from "./check-call-responses.ts";
 import { configError, type ConfigProblem } from "./check-config.ts";

@@ -1,6 +1,6 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { suggestion } from "../lib/nearest.ts";
-import { resolveSecretPrefix } from "../lib/secret-prefix.ts";
+import { resolveSecretPrefix } from "../vocabulary/secret-prefix.ts";
 import { NOBODY } from "../people/access/person.ts";
 import type { Config } from "./schema.ts";
 import { DESTINATION_KINDS, type Backup } from "./sections/backup/backup.ts";

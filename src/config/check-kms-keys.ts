@@ -1,6 +1,6 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { readJsonSecret, readSecret, readToken } from "../lib/files/read-secret.ts";
-import { KEY_PROVIDERS } from "../lib/key-condition.ts";
+import { KEY_PROVIDERS } from "../vocabulary/key-condition.ts";
 import { configError, type ConfigProblem } from "./check-config.ts";
 import type { Config } from "./schema.ts";
 import type { KmsKey } from "./sections/kms-key.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { NOT_HOST_AND_PORT, readBindAddress } from "../lib/address.ts";
-import { ALERT_THRESHOLDS, type AlertThresholds } from "../lib/alert-thresholds.ts";
+import { ALERT_THRESHOLDS, type AlertThresholds } from "../vocabulary/alert-thresholds.ts";
 import { Access } from "./sections/access.ts";
 import { Alertmanager } from "./sections/alertmanager.ts";
 import { AuditLog } from "./sections/audit-log.ts";

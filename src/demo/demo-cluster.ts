@@ -2,7 +2,7 @@ import { mkdir, rename } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { systemClock } from "../app/system.ts";
 import { FailureError } from "../lib/failure.ts";
-import { renderPolicy, type PolicyRule } from "../lib/vault-policy.ts";
+import { renderPolicy, type PolicyRule } from "../vocabulary/vault-policy.ts";
 import { startSimulatedCluster, type SimulatedCluster } from "../sandbox/vault/simulated-cluster.ts";
 import { startOpenBao } from "./openbao/start-openbao.ts";
 import { setUpSecretAccess, type SecretAccess } from "./secret-access.ts";

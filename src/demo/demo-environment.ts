@@ -13,7 +13,7 @@ import { createCollectors } from "../exporter/registry.ts";
 import { formatFinding } from "../lib/finding.ts";
 import type { Logger } from "../lib/logger.ts";
 import { builtinRunbooks } from "../lib/package/files.ts";
-import { mergePolicy, type PolicyRule } from "../lib/vault-policy.ts";
+import { mergePolicy, type PolicyRule } from "../vocabulary/vault-policy.ts";
 import { snapshotArchive } from "../sandbox/vault/routes/raft.ts";
 import type { SimulatedCluster } from "../sandbox/vault/simulated-cluster.ts";
 import { startAlerting } from "./alerting.ts";

@@ -1,4 +1,4 @@
-import { DEFAULT_COMMAND } from "../lib/slash-command.ts";
+import { DEFAULT_COMMAND } from "../vocabulary/slash-command.ts";
 import type { LoadedRun } from "../runs/runner/ports.ts";
 import { numbered, ACTIONS, BLOCKS, VIEWS } from "../slack/ids.ts";
 import { CLUSTER, loseTlsKey } from "./demo-cluster.ts";

@@ -1,9 +1,9 @@
 import { cacheAge, type Clock, type Timestamp } from "../lib/clock.ts";
 import { finishesInTime } from "../lib/deadline.ts";
 import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";
-import { quorum } from "../lib/raft.ts";
-import type { PolicyRule } from "../lib/vault-policy.ts";
-import { compareVersions, parseVersion } from "../lib/version.ts";
+import { quorum } from "../vocabulary/raft.ts";
+import type { PolicyRule } from "../vocabulary/vault-policy.ts";
+import { compareVersions, parseVersion } from "../vocabulary/version.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { Product } from "../vault/cluster.ts";
 import { DR_SECONDARY, isDrSecondary } from "../vault/endpoints/health.ts";

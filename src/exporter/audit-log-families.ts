@@ -1,6 +1,6 @@
 import type { AuditSource } from "../audit-log/cluster-audit.ts";
 import type { AuditEvidence } from "../diagnosis/audit/audit-evidence.ts";
-import { AUDIT_EVENT_KINDS } from "../lib/audit-events.ts";
+import { AUDIT_EVENT_KINDS } from "../vocabulary/audit-events.ts";
 import { counter, gauge, withSamples, withValue, type Family, type Sample } from "./collector.ts";
 
 const requests = counter(

@@ -3,7 +3,7 @@ import type { Reads } from "../diagnosis/observation/reads.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { toFailure, type Failure } from "../lib/failure.ts";
 import type { Sample } from "../lib/metrics/family.ts";
-import type { PolicyRule } from "../lib/vault-policy.ts";
+import type { PolicyRule } from "../vocabulary/vault-policy.ts";
 
 export { inSeconds, withSamples, withValue, type Sample } from "../lib/metrics/family.ts";
 

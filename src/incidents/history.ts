@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Timestamp } from "../lib/clock.ts";
-import { REDACTION } from "../lib/redaction-version.ts";
+import { REDACTION } from "../redaction/redaction-version.ts";
 import type { RecordStore } from "../runs/runner/ports.ts";
 import type { NodePeriod, Period } from "./incident.ts";
 

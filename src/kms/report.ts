@@ -1,7 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { FailureReason } from "../lib/failure.ts";
 import { formatIsoTime } from "../lib/iso-time.ts";
-import type { KeyCondition } from "../lib/key-condition.ts";
+import type { KeyCondition } from "../vocabulary/key-condition.ts";
 import type { KeyDescription, KeyIdentity, Provider } from "./key.ts";
 import { failuresOf, type KeyReading } from "./read.ts";
 

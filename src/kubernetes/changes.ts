@@ -1,5 +1,5 @@
 import { exhaustive } from "../lib/exhaustive.ts";
-import { PERMISSIONS } from "../lib/kubernetes-role.ts";
+import { PERMISSIONS } from "../vocabulary/kubernetes-role.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import { PAUSED_FROM } from "./objects.ts";
 import { asMergePatch, kubectl, type ChangeRequest } from "./request.ts";

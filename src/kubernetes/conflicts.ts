@@ -1,4 +1,4 @@
-import { kubernetesStatusOf } from "../lib/kubernetes.ts";
+import { kubernetesStatusOf } from "./client.ts";
 import type { Change, Options, Workload } from "./workload.ts";
 
 type Reads = Pick<Workload, "statefulSet" | "pod" | "selfHealer">;

@@ -1,6 +1,6 @@
-import { PERMISSIONS, type Grant } from "../lib/kubernetes-role.ts";
-import type { KubernetesLogin } from "../lib/kubernetes.ts";
-import { selects } from "../lib/label-selector.ts";
+import { PERMISSIONS, type Grant } from "../vocabulary/kubernetes-role.ts";
+import type { KubernetesLogin } from "./client.ts";
+import { selects } from "../vocabulary/label-selector.ts";
 import { requestFor } from "./changes.ts";
 import { retryingConflicts } from "./conflicts.ts";
 import { toBudget, toClaim, toEvent, toHost, toPod, toStatefulSet } from "./objects.ts";

@@ -1,6 +1,6 @@
 import type { CoreV1Api, V1Node, V1Pod } from "@kubernetes/client-node";
 import { toFailure } from "../lib/failure.ts";
-import { kubernetesFailure, kubernetesStatusOf, openKubernetes, type KubernetesLogin } from "../lib/kubernetes.ts";
+import { kubernetesFailure, kubernetesStatusOf, openKubernetes, type KubernetesLogin } from "./client.ts";
 
 type PodLocation = { readonly host: string; readonly zone: string | undefined };
 

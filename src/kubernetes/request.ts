@@ -1,7 +1,7 @@
 import type { Configuration } from "@kubernetes/client-node";
 import { z } from "zod";
 import { FailureError } from "../lib/failure.ts";
-import { describeGrant, type Grant } from "../lib/kubernetes-role.ts";
+import { describeGrant, type Grant } from "../vocabulary/kubernetes-role.ts";
 import {
   kubernetesFailure,
   kubernetesStatusOf,
@@ -9,7 +9,7 @@ import {
   type Kubernetes,
   type KubernetesCall,
   type KubernetesLogin,
-} from "../lib/kubernetes.ts";
+} from "./client.ts";
 import { plain } from "../lib/plain-text.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
 import { redact } from "../lib/secret.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { SELF_HEALER_RESOURCES, type SelfHealer } from "../lib/kubernetes-role.ts";
+import { SELF_HEALER_RESOURCES, type SelfHealer } from "../vocabulary/kubernetes-role.ts";
 import { asMergePatch, kubectl, type ChangeRequest, type Request } from "./request.ts";
 import type { SelfHealerState } from "./workload.ts";
 

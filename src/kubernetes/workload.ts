@@ -1,5 +1,5 @@
 import type { Timestamp } from "../lib/clock.ts";
-import type { Grant, SelfHealer, WorkloadLocation } from "../lib/kubernetes-role.ts";
+import type { Grant, SelfHealer, WorkloadLocation } from "../vocabulary/kubernetes-role.ts";
 
 /** Without `timeoutMs` a request has ten seconds. */
 export type Options = { readonly signal: AbortSignal; readonly timeoutMs?: number };

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { KEY_CONDITIONS, KEY_PROVIDERS } from "../lib/key-condition.ts";
+import { KEY_CONDITIONS, KEY_PROVIDERS } from "../vocabulary/key-condition.ts";
 import { REPLICATION_ROLES } from "../sandbox/vault/replication.ts";
 import { GENERATED_ROOT_TOKEN, ROOT_TOKEN_STEPS } from "../sandbox/vault/root-token.ts";
 import { BACKEND_STATES, CALLER_STATES, DATABASE_FAULTS, PKI_STATES, SLOWNESSES } from "../sandbox/vault/state.ts";

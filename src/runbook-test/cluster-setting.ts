@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { KeyHolders, RaftPath, ServerCommands } from "../config/sections/site.ts";
-import { REVOCATION_LIST_NAME } from "../lib/revocation-list.ts";
+import { REVOCATION_LIST_NAME } from "../vocabulary/revocation-list.ts";
 import { Duration } from "../runbook/schema.ts";
 import { STORAGES } from "../sandbox/vault/state.ts";
 import { Change, KeySetting } from "./change.ts";

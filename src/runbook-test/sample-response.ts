@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import type { Call, CallOutput, CallProof } from "../config/sections/calls.ts";
 import type { Json } from "../lib/json.ts";
-import { RESPONSE_PREFIX, placeholdersIn } from "../lib/placeholders.ts";
+import { RESPONSE_PREFIX, placeholdersIn } from "../vocabulary/placeholders.ts";
 import type { ScriptedResponse, CustomCalls, Reply, ResponseTarget } from "./scripted-response.ts";
 
 type Sample = Omit<ScriptedResponse, "with">;

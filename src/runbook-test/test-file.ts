@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Action, Check } from "../actions/action.ts";
-import { DANGERS } from "../lib/danger.ts";
+import { DANGERS } from "../vocabulary/danger.ts";
 import { FAILURE_REASONS } from "../lib/failure.ts";
 import { Role, type Actor } from "../people/access/person.ts";
 import type { CatalogEntry } from "../runbook/catalog/load.ts";

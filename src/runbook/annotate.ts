@@ -1,4 +1,4 @@
-import { needsKeyHolders } from "../lib/site.ts";
+import { needsKeyHolders } from "../vocabulary/site.ts";
 import { mergeAnnotations, offersOf, type Annotations } from "./annotations.ts";
 import type { CompiledStep } from "./compiled.ts";
 import type { Expression } from "./expression/compile-expression.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { PROCEDURES } from "../lib/procedure.ts";
+import { PROCEDURES } from "../vocabulary/procedure.ts";
 
 const Declaration = z.strictObject({
   procedure: z

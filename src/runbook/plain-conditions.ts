@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { SETUP_TRAITS } from "../lib/cluster-setup.ts";
+import { SETUP_TRAITS } from "../vocabulary/cluster-setup.ts";
 
 const StepId = z.string().regex(/^[a-z][a-z0-9_]*$/u, "the id of a step");
 

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { SETUP_TRAITS } from "../lib/cluster-setup.ts";
-import { MANUAL_REMEDIES } from "../lib/manual-remedy.ts";
-import { FORBIDDABLE_REMEDIES } from "../lib/remedy.ts";
+import { SETUP_TRAITS } from "../vocabulary/cluster-setup.ts";
+import { MANUAL_REMEDIES } from "../vocabulary/manual-remedy.ts";
+import { FORBIDDABLE_REMEDIES } from "../vocabulary/remedy.ts";
 import { Template } from "./text.ts";
 
 const Condition = z.string().min(1);

@@ -1,4 +1,4 @@
-import type { Instruction, ManualRemedy } from "../lib/manual-remedy.ts";
+import type { Instruction, ManualRemedy } from "../vocabulary/manual-remedy.ts";
 import type { Expression } from "./expression/compile-expression.ts";
 import { evaluateCondition, type ExpressionValues } from "./expression/evaluate.ts";
 import { renderText, renderValue, type Template } from "./expression/template.ts";

@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import type { Danger } from "../lib/danger.ts";
+import type { Danger } from "../vocabulary/danger.ts";
 import { marksOf } from "./assembly/marks.ts";
 import { BUILT_IN_NAMES } from "./expression/built-ins.ts";
 import type { ExpressionValues } from "./expression/evaluate.ts";

@@ -1,5 +1,5 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
-import type { ManualRemedy } from "../lib/manual-remedy.ts";
+import type { ManualRemedy } from "../vocabulary/manual-remedy.ts";
 import { marksOf } from "./assembly/marks.ts";
 import { goalSteps, isGoalPath } from "./goal.ts";
 import type { ForEachStep, IncludeStep, Runbook, Step } from "./schema.ts";

@@ -1,4 +1,4 @@
-import { FORBIDDABLE_REMEDIES, type ForbiddableRemedy } from "../lib/remedy.ts";
+import { FORBIDDABLE_REMEDIES, type ForbiddableRemedy } from "../vocabulary/remedy.ts";
 import { SELF, type Annotations } from "./annotations.ts";
 import type { MaskedText } from "./expression/mask-values.ts";
 import { splitTemplate } from "./expression/split-template.ts";

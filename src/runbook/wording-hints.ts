@@ -1,6 +1,6 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
 import type { Finding } from "../lib/finding.ts";
-import { needsKeyHolders } from "../lib/site.ts";
+import { needsKeyHolders } from "../vocabulary/site.ts";
 import { offersOf, type Declared } from "./annotations.ts";
 import type { Block, Entry, WrittenRunbook } from "./assembly/written.ts";
 import { maskTemplate } from "./expression/mask-values.ts";

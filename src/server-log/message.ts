@@ -1,4 +1,4 @@
-import { redactLoginNames, redactServerMessage } from "../lib/redact-server-text.ts";
+import { redactLoginNames, redactServerMessage } from "../redaction/redact-server-text.ts";
 
 const MAX_START = 70;
 

@@ -1,6 +1,6 @@
-import { disputeFailure, isDisputed, isForeignId, ourClusterId, foreignNodeFailure } from "../lib/cluster-id.ts";
+import { disputeFailure, isDisputed, isForeignId, ourClusterId, foreignNodeFailure } from "../vocabulary/cluster-id.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
-import { claimsLeadership, routesToLeader, type LeaderResponses } from "../lib/leadership.ts";
+import { claimsLeadership, routesToLeader, type LeaderResponses } from "../vocabulary/leadership.ts";
 import { setLimit } from "../lib/running-time.ts";
 import type { ActiveNodeOptions, VaultCluster } from "./cluster.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";

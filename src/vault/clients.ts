@@ -1,7 +1,7 @@
 import type { Canary, Clients } from "../config/sections/clients.ts";
-import { CLIENT_ADDRESS } from "../lib/client-address.ts";
+import { CLIENT_ADDRESS } from "../vocabulary/client-address.ts";
 import { FailureError } from "../lib/failure.ts";
-import { resolveSecretPrefix } from "../lib/secret-prefix.ts";
+import { resolveSecretPrefix } from "../vocabulary/secret-prefix.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { CallOptions, VaultTransport } from "./call.ts";
 import { createTokenSource, type LoginDependencies } from "./cluster-tokens.ts";

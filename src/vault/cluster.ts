@@ -1,5 +1,5 @@
 import type { FailureError } from "../lib/failure.ts";
-import type { SecretPrefix } from "../lib/secret-prefix.ts";
+import type { SecretPrefix } from "../vocabulary/secret-prefix.ts";
 import type { AuthStats, CallOptions } from "./call.ts";
 import type { NodeDiscovery } from "./discovery/node-discovery.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";

@@ -1,4 +1,4 @@
-import type { PolicyRule } from "../lib/vault-policy.ts";
+import type { PolicyRule } from "../vocabulary/vault-policy.ts";
 import type { CallOptions } from "./call.ts";
 import { isRootOnly, namespacePath, ownNamespace, policyPrefix } from "./endpoints/namespaces.ts";
 import { ownCapabilities, type Capabilities } from "./endpoints/tokens.ts";

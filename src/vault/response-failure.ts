@@ -1,6 +1,6 @@
 import type { FailureError } from "../lib/failure.ts";
-import { redactServerMessage } from "../lib/redact-server-text.ts";
-import { renderPolicyRule, type Capability, type PolicyRule } from "../lib/vault-policy.ts";
+import { redactServerMessage } from "../redaction/redact-server-text.ts";
+import { renderPolicyRule, type Capability, type PolicyRule } from "../vocabulary/vault-policy.ts";
 import { callFailure, uncertain, type Call, type Explanation, type VaultRequest, type VaultResponse } from "./call.ts";
 import { DR_SECONDARY } from "./endpoints/health.ts";
 import { policyPrefix } from "./endpoints/namespaces.ts";

@@ -3,7 +3,7 @@ import type { RequestHandler, Router } from "express";
 import { z } from "zod";
 import type { ClusterSilences } from "../alerting/cluster-silences.ts";
 import type { Reporter } from "../diagnosis/reports/reporter.ts";
-import { clusterNames } from "../lib/cluster-names.ts";
+import { clusterNames } from "../vocabulary/cluster-names.ts";
 import { findSecret } from "../lib/secret.ts";
 import type { Actor } from "../people/access/person.ts";
 import { identify, refuse, refuseUnknownCluster } from "./api-access.ts";

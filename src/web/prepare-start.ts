@@ -1,7 +1,7 @@
 import { suggestion } from "../lib/nearest.ts";
 import { findSecret } from "../lib/secret.ts";
 import { shellWord } from "../lib/shell-word.ts";
-import { DEFAULT_COMMAND } from "../lib/slash-command.ts";
+import { DEFAULT_COMMAND } from "../vocabulary/slash-command.ts";
 import { defaultText, readInputText } from "../runbook/input-value.ts";
 import type { Runbook } from "../runbook/schema.ts";
 import type { Input } from "../runbook/input-schema.ts";

@@ -3,7 +3,7 @@ import { clusterClientProblems } from "../../src/actions/checks/cluster-client-p
 import { clusterClientRecovery } from "../../src/actions/checks/cluster-client-recovery.ts";
 import { fixTarget } from "../../src/actions/shared/clients/fix-target.ts";
 import { buildAuditView } from "../../src/diagnosis/views/audit-view.ts";
-import { readFixes } from "../../src/lib/client-fixes.ts";
+import { readFixes } from "../../src/vocabulary/client-fixes.ts";
 import { quotesFor } from "../../src/runs/screen/own-quotes.ts";
 import { createTraffic, denied, failed, jwtLogin, read as readSecret } from "../diagnosis/audit/audit-traffic.ts";
 import { ask, policiesOf } from "../diagnosis/why/ask.ts";

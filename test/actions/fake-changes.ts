@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { quorum } from "../../src/lib/raft.ts";
+import { quorum } from "../../src/vocabulary/raft.ts";
 import type { VaultRequest } from "../../src/vault/call.ts";
 import type { FakeNode, FakeClusterFixture } from "./fake-cluster.ts";
 

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { FailureError, type FailureReason, type Obstacle } from "../../src/lib/failure.ts";
-import type { PolicyRule } from "../../src/lib/vault-policy.ts";
+import type { PolicyRule } from "../../src/vocabulary/vault-policy.ts";
 import { policyRuleOf } from "../../src/vault/response-failure.ts";
 import type { CallOptions, VaultRequest } from "../../src/vault/call.ts";
 import type { ClusterIdentity, Product, VaultCluster } from "../../src/vault/cluster.ts";

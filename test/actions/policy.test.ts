@@ -4,7 +4,7 @@ import { actions, checks } from "../../src/actions/registry.ts";
 import { DIAGNOSIS_POLICY } from "../../src/diagnosis/diagnosis.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
 import { COLLECTORS } from "../../src/config/sections/exporter.ts";
-import { mergePolicy } from "../../src/lib/vault-policy.ts";
+import { mergePolicy } from "../../src/vocabulary/vault-policy.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
 import { inOrder } from "../support/text-matchers.ts";
 

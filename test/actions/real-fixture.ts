@@ -4,7 +4,7 @@ import { actions } from "../../src/actions/registry.ts";
 import type { ActionServices } from "../../src/actions/services.ts";
 import { createCleanup } from "../../src/app/app.ts";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
-import { renderPolicy } from "../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../src/vocabulary/vault-policy.ts";
 import type { ClusterIdentity, VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { startLyingProxy, type Lie, type LyingProxy } from "./lying-proxy.ts";

@@ -8,7 +8,7 @@ import { openActionServices } from "../../src/app/action-services.ts";
 import { INVESTIGATION_POLICY } from "../../src/audit-log/live-tokens.ts";
 import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { renderPolicy } from "../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../src/vocabulary/vault-policy.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { broken, createRealFixture, textOf, type RealFixture } from "../actions/real-fixture.ts";
 import { call } from "../cli/captured-io.ts";

@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { describe, expect, it } from "@jest/globals";
 import { callerOf, toLocation, toName } from "../../src/audit-log/activity/names.ts";
 import { redactLines } from "../../src/actions/shared/kubernetes/untrusted-text.ts";
-import { redactServerMessage } from "../../src/lib/redact-server-text.ts";
+import { redactServerMessage } from "../../src/redaction/redact-server-text.ts";
 import { toQuote } from "../../src/server-log/message.ts";
 import { call, createTraffic, hashed } from "../diagnosis/audit/audit-traffic.ts";
 import { createDice } from "../support/dice.ts";

@@ -9,7 +9,7 @@ import { findLastGood } from "../../src/backup/last-good.ts";
 import type { RestoreOwner } from "../../src/backup/origin-check.ts";
 import type { SnapshotMetadata } from "../../src/backup/snapshot-metadata.ts";
 import { isOneOffName, jobName, manualName, scheduledName } from "../../src/backup/take/names.ts";
-import { newestScheduled } from "../../src/lib/backups.ts";
+import { newestScheduled } from "../../src/vocabulary/backups.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { textWith } from "../support/text-matchers.ts";

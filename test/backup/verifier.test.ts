@@ -5,7 +5,7 @@ import type { BackupListing, UnverifiedReason } from "../../src/backup/listing.t
 import { createTally } from "../../src/backup/tally.ts";
 import { createVerifier } from "../../src/backup/verifier.ts";
 import { createBackupWatch } from "../../src/backup/watch.ts";
-import { backupTime, lastScheduledTime, newestScheduled } from "../../src/lib/backups.ts";
+import { backupTime, lastScheduledTime, newestScheduled } from "../../src/vocabulary/backups.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { silentLogger, type LogFacts } from "../../src/lib/logger.ts";
 import { createManualTime, settled, T0 } from "../runs/runner/manual-time.ts";

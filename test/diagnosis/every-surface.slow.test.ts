@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import { readClusterAlerts } from "../../src/app/cluster-alerts.ts";
 import { DEFAULT_COLLECTORS } from "../../src/config/sections/exporter.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { DEFAULT_COMMAND } from "../../src/lib/slash-command.ts";
+import { DEFAULT_COMMAND } from "../../src/vocabulary/slash-command.ts";
 import { abortedBy, answeredBy, runDrill, doneBy } from "../system/runbooks/drills/run-drill.ts";
 import { startDrill, type DrillFixture } from "../system/runbooks/drills/drill-fixture.ts";
 import { closedByHand, sealedByTwo } from "../system/runbooks/drills/sealed-by-two.ts";

@@ -1,6 +1,6 @@
 import { setImmediate as immediately } from "node:timers/promises";
 import { FAILURE_REASONS, FailureError, type FailureReason } from "../../src/lib/failure.ts";
-import type { PolicyRule } from "../../src/lib/vault-policy.ts";
+import type { PolicyRule } from "../../src/vocabulary/vault-policy.ts";
 import { policyRuleOf } from "../../src/vault/response-failure.ts";
 import type { CallOptions, ListenerProbe } from "../../src/vault/call.ts";
 import type { ClusterIdentity, VaultCluster } from "../../src/vault/cluster.ts";

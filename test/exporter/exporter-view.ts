@@ -1,6 +1,6 @@
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import type { Collector } from "../../src/exporter/collector.ts";
-import { mergePolicy, renderPolicy } from "../../src/lib/vault-policy.ts";
+import { mergePolicy, renderPolicy } from "../../src/vocabulary/vault-policy.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { V1Container, V1PodSpec } from "@kubernetes/client-node";
 import { dataVolumeOf, ownerOf, unsealerOf } from "../../src/kubernetes/recognise.ts";
-import { operatorNotes, setOwnerVersion } from "../../src/lib/kubernetes-operators.ts";
+import { operatorNotes, setOwnerVersion } from "../../src/vocabulary/kubernetes-operators.ts";
 
 const server: V1Container = { name: "vault", env: [{ name: "AUTO_UNSEAL_KEY" }] };
 const helper = { name: "helper", image: "mirror.example.org/a:1" };

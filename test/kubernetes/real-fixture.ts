@@ -2,7 +2,7 @@ import { actions, checks } from "../../src/actions/registry.ts";
 import type { OpenBaoCluster, ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { openWorkload } from "../../src/kubernetes/open-workload.ts";
 import type { Workload } from "../../src/kubernetes/workload.ts";
-import { grantsFor, SELF_HEALER_KINDS, type Grant } from "../../src/lib/kubernetes-role.ts";
+import { grantsFor, SELF_HEALER_KINDS, type Grant } from "../../src/vocabulary/kubernetes-role.ts";
 import { startKubernetesApi, type KubernetesApi } from "../support/kubernetes-api.ts";
 import { startPods, type Pods } from "../support/kubernetes/pods.ts";
 import { createServiceAccount, type ServiceAccount } from "../support/kubernetes/service-account.ts";

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import type { Change, Workload } from "../../src/kubernetes/workload.ts";
 import { toFailure } from "../../src/lib/failure.ts";
-import { describeGrant } from "../../src/lib/kubernetes-role.ts";
+import { describeGrant } from "../../src/vocabulary/kubernetes-role.ts";
 import { workloadContract } from "../support/contracts/workload.contract.ts";
 import { describeWith } from "../support/real.ts";
 import { startRealFixture, type RealFixture } from "./real-fixture.ts";

@@ -1,5 +1,5 @@
 import { describe } from "@jest/globals";
-import { SELF_HEALER_KINDS } from "../../src/lib/kubernetes-role.ts";
+import { SELF_HEALER_KINDS } from "../../src/vocabulary/kubernetes-role.ts";
 import { simulateKubernetes } from "../../src/sandbox/kubernetes/simulated-workload.ts";
 import { defaultConditions } from "../../src/sandbox/kubernetes/state.ts";
 import { IMAGE } from "../actions/fake-kubernetes.ts";

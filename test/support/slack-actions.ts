@@ -6,7 +6,7 @@ import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { stepTarget } from "../../src/runs/engine/prompt.ts";
 import { exitLabels } from "../../src/runs/screen/exits.ts";
 import { answerOptions } from "../../src/runs/screen/request.ts";
-import { DEFAULT_COMMAND } from "../../src/lib/slash-command.ts";
+import { DEFAULT_COMMAND } from "../../src/vocabulary/slash-command.ts";
 import { ACTIONS, BLOCKS, numbered, VIEWS, writeTarget, writeValue } from "../../src/slack/ids.ts";
 import { PEOPLE, type PersonName } from "./slack-people.ts";
 

@@ -1,5 +1,5 @@
 import { DIAGNOSIS_POLICY } from "../../src/diagnosis/diagnosis.ts";
-import type { PolicyRule } from "../../src/lib/vault-policy.ts";
+import type { PolicyRule } from "../../src/vocabulary/vault-policy.ts";
 
 /** What the diagnosis reads with the default collectors. */
 export const STATUS_POLICY: readonly PolicyRule[] = [

@@ -1,4 +1,4 @@
-import { renderPolicy } from "../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../src/vocabulary/vault-policy.ts";
 import { LOGINS, namespacesContract } from "../support/contracts/namespaces.contract.ts";
 import { createSealable, createTokenIn, namespaceApi, post } from "../support/namespaces.ts";
 import { openBaoForTest } from "../support/openbao.ts";

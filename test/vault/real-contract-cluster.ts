@@ -1,5 +1,5 @@
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
-import { renderPolicy } from "../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../src/vocabulary/vault-policy.ts";
 import type { ServerLine } from "../support/contracts/products.ts";
 import type { ContractCluster } from "../support/contracts/vault.contract.ts";
 import { requireBinary } from "../support/binaries.ts";

@@ -1,5 +1,5 @@
-import { SYNC_GRANTS } from "../../src/lib/delivery-grants.ts";
-import { SELF_HEALER_RESOURCES, type Grant, type KubernetesNeed } from "../../src/lib/kubernetes-role.ts";
+import { SYNC_GRANTS } from "../../src/vocabulary/delivery-grants.ts";
+import { SELF_HEALER_RESOURCES, type Grant, type KubernetesNeed } from "../../src/vocabulary/kubernetes-role.ts";
 import { PART_SUFFIX } from "../../src/runbook/assembly/marks.ts";
 import { allEntries, type Entry, type WrittenRunbook } from "../../src/runbook/assembly/written.ts";
 import { calledBy } from "../../src/runbook/scope.ts";

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import type { Action, Check } from "../../src/actions/action.ts";
-import { gateDemand } from "../../src/lib/danger.ts";
+import { gateDemand } from "../../src/vocabulary/danger.ts";
 import { formatDuration } from "../../src/lib/duration.ts";
-import { isForChildNamespaces, renderPolicyRule, type PolicyRule } from "../../src/lib/vault-policy.ts";
+import { isForChildNamespaces, renderPolicyRule, type PolicyRule } from "../../src/vocabulary/vault-policy.ts";
 import { describeType, zodValueType } from "../../src/runbook/expression/types.ts";
 import { generatedNote, inCode, markdownTable } from "./markdown.ts";
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { DANGERS, gateDemand } from "../../src/lib/danger.ts";
+import { DANGERS, gateDemand } from "../../src/vocabulary/danger.ts";
 import { formatDuration } from "../../src/lib/duration.ts";
 import { Block, Point, Use } from "../../src/runbook/assembly/written.ts";
 import { MAX_LENGTH, MAX_LOOP_DEPTH as MAX_METHOD_DEPTH } from "../../src/runbook/expression/compile-expression.ts";

@@ -3,7 +3,7 @@ import type { VerifiedListing } from "../../backup/verified-listing.ts";
 import { verifyUntil, type Verifier } from "../../backup/verifier.ts";
 import { isRecent } from "../../diagnosis/problems/stale-backup.ts";
 import { describeFlaw } from "../../diagnosis/views/describe-backup.ts";
-import { backupTime, lastScheduledTime } from "../../lib/backups.ts";
+import { backupTime, lastScheduledTime } from "../../vocabulary/backups.ts";
 import { cacheAge, type Clock, type Timestamp } from "../../lib/clock.ts";
 import { abortable } from "../../lib/deadline.ts";
 import { formatDuration } from "../../lib/duration.ts";

@@ -4,7 +4,7 @@ import { FailureError, toFailure } from "../../lib/failure.ts";
 import { readSecret, readToken, type SecretEnvironment } from "../../lib/files/read-secret.ts";
 import { createReloadingTls } from "../../lib/files/tls-files.ts";
 import { trimSlashes } from "../../lib/slashes.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { anyValidToken, ownCapabilities, ownNames, tokenLookupSelf } from "../../vault/endpoints/tokens.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import { trimSlashes } from "../../lib/slashes.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { auditDeviceRemoval, declaredAuditDevices, sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
 import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";

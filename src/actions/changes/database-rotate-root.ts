@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { rootCredentialRotation, type ConnectionName } from "../../vault/endpoints/database.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";

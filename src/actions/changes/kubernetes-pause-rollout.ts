@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { PERMISSIONS } from "../../vocabulary/kubernetes-role.ts";
 import { defineAction } from "../action.ts";
 import { orUnknown } from "../shared/calls.ts";
 import {

@@ -1,9 +1,9 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import type { Pod, StatefulSet } from "../../kubernetes/workload.ts";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
-import { mergePolicy } from "../../lib/vault-policy.ts";
-import { isOlderVersion, tagOf, versionOfTag } from "../../lib/version.ts";
+import { PERMISSIONS } from "../../vocabulary/kubernetes-role.ts";
+import { mergePolicy } from "../../vocabulary/vault-policy.ts";
+import { isOlderVersion, tagOf, versionOfTag } from "../../vocabulary/version.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { orUnknown, refusedCall } from "../shared/calls.ts";
 import { evaluateEviction } from "../shared/kubernetes/budgets.ts";

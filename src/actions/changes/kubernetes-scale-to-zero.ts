@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { SelfHealerState, StatefulSet } from "../../kubernetes/workload.ts";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { PERMISSIONS } from "../../vocabulary/kubernetes-role.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { requireApproved } from "../shared/approved.ts";
 import { orUnknown, refusedCall } from "../shared/calls.ts";

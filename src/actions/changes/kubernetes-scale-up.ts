@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { tally, type Topology } from "../../diagnosis/observation/topology.ts";
 import type { StatefulSet } from "../../kubernetes/workload.ts";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { PERMISSIONS } from "../../vocabulary/kubernetes-role.ts";
 import { type ActionContext, defineAction, type Precondition } from "../action.ts";
 import { orUnknown, refusedCall } from "../shared/calls.ts";
 import {

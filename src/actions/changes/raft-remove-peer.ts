@@ -2,7 +2,7 @@ import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { tallyAfterRemoval } from "../../diagnosis/observation/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { mergePolicy } from "../../lib/vault-policy.ts";
+import { mergePolicy } from "../../vocabulary/vault-policy.ts";
 import { peerRemoval, type RaftServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { quotaUpdate, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { FailureError, serverMessageOf, statusCodeOf } from "../../lib/failure.ts";
 import { shellWord } from "../../lib/shell-word.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { leaseRevocation, type IrrevocableLease } from "../../vault/endpoints/leases.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
-import { MAX_REVOKED } from "../../lib/revocation-list.ts";
+import { MAX_REVOKED } from "../../vocabulary/revocation-list.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import { shortList } from "../../lib/short-list.ts";
 import { ownOrigin, tokenByAccessor, type FoundToken } from "../../vault/endpoints/tokens.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { LIST_LEASES_POLICY, type LeaseLocation } from "../../diagnosis/leases/list-leases.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { withChildNamespaces, type PolicyRule } from "../../lib/vault-policy.ts";
+import { withChildNamespaces, type PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { irrevocableLeaseIds, prefixRevocation } from "../../vault/endpoints/leases.ts";
 import { inNamespace, namespacePath } from "../../vault/endpoints/namespaces.ts";
 import { ownOrigin } from "../../vault/endpoints/tokens.ts";

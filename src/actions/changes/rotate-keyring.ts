@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { FailureError } from "../../lib/failure.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { keyringRotation, sysKeyStatus } from "../../vault/endpoints/keys.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import type { TopologyMember, Topology } from "../../diagnosis/observation/topology.ts";
 import { canElect, describeVoters } from "../../diagnosis/observation/topology.ts";
-import { LIST_NODES } from "../../lib/out-of-reach.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import { LIST_NODES } from "../../vocabulary/out-of-reach.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
 import { AUDITED_CALL_MS, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";

@@ -3,7 +3,7 @@ import type { SnapshotTarget } from "../../backup/snapshot-target.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { shellWord } from "../../lib/shell-word.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { requiredService } from "../services.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { LeaseLocation } from "../../diagnosis/leases/list-leases.ts";
-import { withChildNamespaces } from "../../lib/vault-policy.ts";
+import { withChildNamespaces } from "../../vocabulary/vault-policy.ts";
 import { sysAuthMethods } from "../../vault/endpoints/mounts.ts";
 import { inNamespace, NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";
 import type { VaultNode } from "../../vault/node.ts";

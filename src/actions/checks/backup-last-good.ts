@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { GoodSnapshot } from "../../backup/last-good.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { identifyCluster } from "../../lib/identify-cluster.ts";
+import { identifyCluster } from "../../vocabulary/identify-cluster.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";

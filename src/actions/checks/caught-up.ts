@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
-import { matchRaftMembers } from "../../lib/raft.ts";
+import { matchRaftMembers } from "../../vocabulary/raft.ts";
 import type { AutopilotServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck } from "../action.ts";

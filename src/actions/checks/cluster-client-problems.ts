@@ -6,7 +6,7 @@ import { isAlertOfProblem } from "../../diagnosis/evaluation/firing.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { problemSentence } from "../../diagnosis/views/status-view.ts";
 import type { WhyEntry, WhyAnswer } from "../../diagnosis/why/answer.ts";
-import { writeFixes } from "../../lib/client-fixes.ts";
+import { writeFixes } from "../../vocabulary/client-fixes.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 import { asPrefix, OptionalMount } from "../shared/clients/find-mount.ts";

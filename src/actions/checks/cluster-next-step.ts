@@ -17,7 +17,7 @@ import { isFinal, isQuestion, STEP_KINDS, SUBJECTS, type RecoveryStep } from "..
 import { titleOf } from "../../diagnosis/recovery/wording.ts";
 import { asSeenBy, followSentences, spareNode, replacesStep } from "../../diagnosis/advice/run-in-charge.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
+import { NEXT_STEP_CHECK } from "../../vocabulary/manual-remedy.ts";
 import { leastVersionOf } from "../../diagnosis/guards/outdated-nodes.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";

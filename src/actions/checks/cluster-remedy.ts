@@ -4,7 +4,7 @@ import type { Evaluation } from "../../diagnosis/evaluation/evaluation.ts";
 import { diskCheckOf, nodesBroughtBack, type DiskCheck } from "../../diagnosis/guards/disk-check.ts";
 import { isAlwaysAllowed, objectToInstruction } from "../../diagnosis/guards/instructions.ts";
 import { asSeenBy, objectAsRunInCharge } from "../../diagnosis/advice/run-in-charge.ts";
-import { MANUAL_REMEDIES, OLDER_IMAGE, REMEDY_CHECK, type Instruction } from "../../lib/manual-remedy.ts";
+import { MANUAL_REMEDIES, OLDER_IMAGE, REMEDY_CHECK, type Instruction } from "../../vocabulary/manual-remedy.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { requiredService } from "../services.ts";
 import { objectToOlderImage } from "../shared/kubernetes/older-image.ts";

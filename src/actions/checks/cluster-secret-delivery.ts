@@ -5,7 +5,7 @@ import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { untilAborted } from "../../lib/deadline.ts";
-import { SYNC_GROUPS } from "../../lib/delivery-grants.ts";
+import { SYNC_GROUPS } from "../../vocabulary/delivery-grants.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { refusal } from "../../lib/failure.ts";
 import { defineCheck } from "../action.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { findStaleNodes } from "../../diagnosis/guards/stale-nodes.ts";
-import { STALE_NODES_CHECK } from "../../lib/manual-remedy.ts";
+import { STALE_NODES_CHECK } from "../../vocabulary/manual-remedy.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { KeyReport } from "../../kms/report.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
-import { KEY_CONDITIONS, OWN_IDENTITY_NOTE } from "../../lib/key-condition.ts";
+import { KEY_CONDITIONS, OWN_IDENTITY_NOTE } from "../../vocabulary/key-condition.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 

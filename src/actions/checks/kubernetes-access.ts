@@ -1,8 +1,8 @@
 import { z } from "zod";
 import type { StatefulSet } from "../../kubernetes/workload.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { operatorOf } from "../../lib/kubernetes-operators.ts";
-import { PERMISSIONS, type SelfHealer } from "../../lib/kubernetes-role.ts";
+import { operatorOf } from "../../vocabulary/kubernetes-operators.ts";
+import { PERMISSIONS, type SelfHealer } from "../../vocabulary/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { PERMISSIONS } from "../../vocabulary/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import { evaluateEviction } from "../shared/kubernetes/budgets.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { ObjectEvent } from "../../kubernetes/workload.ts";
 import { formatDuration, parseDuration } from "../../lib/duration.ts";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { PERMISSIONS } from "../../vocabulary/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
 import { formatCount } from "../sentence.ts";
 import { redactLines, shorten, Since } from "../shared/kubernetes/untrusted-text.ts";

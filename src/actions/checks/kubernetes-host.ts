@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Host } from "../../kubernetes/workload.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { PERMISSIONS } from "../../vocabulary/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import { KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { parseDuration } from "../../lib/duration.ts";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { PERMISSIONS } from "../../vocabulary/kubernetes-role.ts";
 import { isAuditLine } from "../../server-log/plain-line.ts";
 import { defineCheck } from "../action.ts";
 import { formatCount } from "../sentence.ts";

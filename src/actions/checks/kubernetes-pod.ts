@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Pod } from "../../kubernetes/workload.ts";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { PERMISSIONS } from "../../vocabulary/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import { KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Manager } from "../../kubernetes/workload.ts";
-import { PERMISSIONS, type SelfHealer } from "../../lib/kubernetes-role.ts";
+import { PERMISSIONS, type SelfHealer } from "../../vocabulary/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
 import { formatList, labeledList } from "../sentence.ts";
 import { healerName, READ_HEALERS, readHealers } from "../shared/kubernetes/self-healing.ts";

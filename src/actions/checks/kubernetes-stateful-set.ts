@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
-import { tagOf, versionOfTag } from "../../lib/version.ts";
+import { PERMISSIONS } from "../../vocabulary/kubernetes-role.ts";
+import { tagOf, versionOfTag } from "../../vocabulary/version.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import {

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Claim } from "../../kubernetes/workload.ts";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { PERMISSIONS } from "../../vocabulary/kubernetes-role.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import { unlessFailed } from "../shared/calls.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { OTHER_CLUSTER_ADVICE, disputeFailure } from "../../lib/cluster-id.ts";
+import { OTHER_CLUSTER_ADVICE, disputeFailure } from "../../vocabulary/cluster-id.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { claimsLeadership } from "../../lib/leadership.ts";
+import { claimsLeadership } from "../../vocabulary/leadership.ts";
 import { defineCheck } from "../action.ts";
 import { readLeaderReports, isFromOtherCluster, leadersOf, type ObservedNode } from "../shared/nodes.ts";
 

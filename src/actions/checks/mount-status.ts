@@ -4,7 +4,7 @@ import { describeExpiry } from "../../diagnosis/clients/expiry.ts";
 import { readPkiMount } from "../../diagnosis/clients/pki.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
 import { shortList } from "../../lib/short-list.ts";
-import { USUAL_PKI_MOUNTS } from "../../lib/vault-policy.ts";
+import { USUAL_PKI_MOUNTS } from "../../vocabulary/vault-policy.ts";
 import { authBackend, sysLockedUsers } from "../../vault/endpoints/auth-methods.ts";
 import { databaseConnection, databaseNames } from "../../vault/endpoints/database.ts";
 import type { Mount } from "../../vault/endpoints/mounts.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { NodeState } from "../../diagnosis/observation/node-state.ts";
-import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
+import { PERMISSIONS } from "../../vocabulary/kubernetes-role.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { formatCount, labeledList } from "../sentence.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { parseVersion } from "../../lib/version.ts";
+import { parseVersion } from "../../vocabulary/version.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { ALL_MOUNTS_POLICY, ALL_MOUNTS_WITHIN_MS, notChecked, readAllMounts } from "../shared/all-mounts.ts";
 import { nodeRead } from "../shared/calls.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { NodeState } from "../../diagnosis/observation/node-state.ts";
 import { reportedClusterId, type NodeStatus } from "../../diagnosis/observation/observation.ts";
-import { compareVersions, parseVersion } from "../../lib/version.ts";
+import { compareVersions, parseVersion } from "../../vocabulary/version.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import { observeNode } from "../shared/nodes.ts";

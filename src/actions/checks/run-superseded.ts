@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
-import { SEALING_ACTIONS } from "../../lib/procedure.ts";
+import { SEALING_ACTIONS } from "../../vocabulary/procedure.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 

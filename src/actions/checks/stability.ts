@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
-import { disputeFailure } from "../../lib/cluster-id.ts";
+import { disputeFailure } from "../../vocabulary/cluster-id.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { formatCount, formatSeconds } from "../sentence.ts";

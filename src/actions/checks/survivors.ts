@@ -8,7 +8,7 @@ import { objectionsTo } from "../../diagnosis/guards/objections.ts";
 import { toPeersJson } from "../../diagnosis/recovery/peers-json.ts";
 import { objectToPeersJson } from "../../diagnosis/observation/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { mergePolicy } from "../../lib/vault-policy.ts";
+import { mergePolicy } from "../../vocabulary/vault-policy.ts";
 import type { ActionContext } from "../action.ts";
 import { defineCheck } from "../action.ts";
 import { formatList, labeledList } from "../sentence.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { compareVersions, parseVersion, type Version } from "../../lib/version.ts";
+import { compareVersions, parseVersion, type Version } from "../../vocabulary/version.ts";
 import { defineCheck } from "../action.ts";
 import { formatList, labeledList } from "../sentence.ts";
 import { readNodeStates } from "../shared/nodes.ts";

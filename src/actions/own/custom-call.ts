@@ -3,7 +3,7 @@ import type { Call } from "../../config/sections/calls.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
-import { asText } from "../../lib/placeholders.ts";
+import { asText } from "../../vocabulary/placeholders.ts";
 import {
   defineAction,
   defineCheck,

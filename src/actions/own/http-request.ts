@@ -2,7 +2,7 @@ import type { Call } from "../../config/sections/calls.ts";
 import { valueAt } from "../../lib/document/schema-at.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
-import { RESPONSE_PREFIX, fillJson } from "../../lib/placeholders.ts";
+import { RESPONSE_PREFIX, fillJson } from "../../vocabulary/placeholders.ts";
 import type { ActionContext } from "../action.ts";
 import { requiredService, type HttpCalls, type HttpRequest } from "../services.ts";
 import type { CallResponse } from "./outputs.ts";

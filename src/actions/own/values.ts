@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Call } from "../../config/sections/calls.ts";
 import type { Json } from "../../lib/json.ts";
-import { asText, fillText, isPlainSegment, placeholdersIn } from "../../lib/placeholders.ts";
+import { asText, fillText, isPlainSegment, placeholdersIn } from "../../vocabulary/placeholders.ts";
 import { inputDefault, readInputValue } from "../../runbook/input-value.ts";
 import type { ActionContext, Values } from "../action.ts";
 import { refusedCall } from "../shared/calls.ts";

@@ -1,5 +1,5 @@
 import { shortList } from "../../lib/short-list.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { MOUNTS_POLICY, sysAuthMethods, sysMounts, type Mount } from "../../vault/endpoints/mounts.ts";
 import { inNamespace, NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";
 import type { VaultNode } from "../../vault/node.ts";

@@ -2,7 +2,7 @@ import { classifyAuditError, updateDeviceCounters, idleDevices } from "../../dia
 import type { NativeSample } from "../../diagnosis/observation/reads.ts";
 import { stopwatch } from "../../lib/clock.ts";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
-import { mergePolicy, type PolicyRule } from "../../lib/vault-policy.ts";
+import { mergePolicy, type PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
 import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { FailureError, toFailure } from "../../lib/failure.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import {
   databaseConnection,
   databaseNames,

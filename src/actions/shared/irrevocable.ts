@@ -1,5 +1,5 @@
-import { redactServerMessage } from "../../lib/redact-server-text.ts";
-import { isRequired } from "../../lib/vault-policy.ts";
+import { redactServerMessage } from "../../redaction/redact-server-text.ts";
+import { isRequired } from "../../vocabulary/vault-policy.ts";
 import { irrevocableLeaseList, type IrrevocableLease } from "../../vault/endpoints/leases.ts";
 import { sysAuthMethods, sysMounts } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";

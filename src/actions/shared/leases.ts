@@ -4,7 +4,7 @@ import { FailureError, toFailure } from "../../lib/failure.ts";
 import { parseJson } from "../../lib/json.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import { trimTrailingSlashes } from "../../lib/slashes.ts";
-import { withChildNamespaces } from "../../lib/vault-policy.ts";
+import { withChildNamespaces } from "../../vocabulary/vault-policy.ts";
 import { leaseById, leasesLookup, type Lease } from "../../vault/endpoints/leases.ts";
 import { MOUNTS_POLICY, readMounts } from "../../vault/endpoints/mounts.ts";
 import { inNamespace, NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";

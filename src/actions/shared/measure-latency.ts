@@ -1,6 +1,6 @@
 import { stopwatch } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { clusterPorts, matchRaftMembers } from "../../lib/raft.ts";
+import { clusterPorts, matchRaftMembers } from "../../vocabulary/raft.ts";
 import { sysMounts } from "../../vault/endpoints/mounts.ts";
 import { sysHostInfo, sysInFlightReq, sysMetrics, type HostInfo } from "../../vault/endpoints/server.ts";
 import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";

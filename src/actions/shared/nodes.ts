@@ -8,7 +8,7 @@ import {
 import { probeNode, type NodeProbe, type ProbeKind } from "../../diagnosis/observation/probe-nodes.ts";
 import { repeatIfStalled } from "../../lib/clock.ts";
 import { FailureError, type Obstacle } from "../../lib/failure.ts";
-import { findLeaderNamedBy, routesToLeader } from "../../lib/leadership.ts";
+import { findLeaderNamedBy, routesToLeader } from "../../vocabulary/leadership.ts";
 import type { SysHealth } from "../../vault/endpoints/health.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";

@@ -2,7 +2,7 @@ import { ceremonyPolicy, readCeremony, type CeremonyName, type Server } from "..
 import { objectionsTo, type Objection } from "../../diagnosis/guards/objections.ts";
 import type { ForbiddableRemedy } from "../../diagnosis/evaluation/problem.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { renderPolicyRule, type PolicyRule } from "../../lib/vault-policy.ts";
+import { renderPolicyRule, type PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { ClusterIdentity } from "../../vault/cluster.ts";
 import type { CeremonyStatus } from "../../vault/endpoints/keys.ts";
 import type { VaultNode } from "../../vault/node.ts";

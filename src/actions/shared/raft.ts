@@ -1,9 +1,9 @@
 import { toMembers, LAST_CONTACT_MS } from "../../diagnosis/facts/members.ts";
 import type { Topology } from "../../diagnosis/observation/topology.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { LIST_NODES } from "../../lib/out-of-reach.ts";
-import { matchRaftMembers, type ListedMember } from "../../lib/raft.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import { LIST_NODES } from "../../vocabulary/out-of-reach.ts";
+import { matchRaftMembers, type ListedMember } from "../../vocabulary/raft.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { RaftServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";

@@ -1,5 +1,5 @@
 import { shortList } from "../../lib/short-list.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { replicationStatus } from "../../vault/endpoints/enterprise.ts";
 import type { ActionContext, Precondition } from "../action.ts";
 import { unauditedRead, unlessFailed } from "./calls.ts";

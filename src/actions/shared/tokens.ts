@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { countRevocations, revocations } from "../../diagnosis/facts/requests.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { REVOCATION_LIST_NAME } from "../../lib/revocation-list.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import { REVOCATION_LIST_NAME } from "../../vocabulary/revocation-list.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { tokenExpiry, tokenRevocation, type FoundToken } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext, Probe, ProbedAttempt } from "../action.ts";

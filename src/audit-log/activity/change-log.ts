@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
-import { rarestFirst } from "../../lib/search-changes.ts";
+import { rarestFirst } from "../../vocabulary/search-changes.ts";
 import { BoundedMap } from "./bounded-map.ts";
 import { ALWAYS_KEPT, Change, isKvSetting, pathInMount } from "./change.ts";
 import { compareFields, UNKNOWN } from "./compare-fields.ts";

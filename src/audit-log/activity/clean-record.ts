@@ -4,9 +4,9 @@
  */
 import { z } from "zod";
 import { isRecord, parseJson } from "../../lib/json.ts";
-import { findLoginName, replaceLoginNames } from "../../lib/login-path.ts";
-import { redactLoginNames, redactShares } from "../../lib/redact-server-text.ts";
-import { REDACTION } from "../../lib/redaction-version.ts";
+import { findLoginName, replaceLoginNames } from "../../redaction/login-path.ts";
+import { redactLoginNames, redactShares } from "../../redaction/redact-server-text.ts";
+import { REDACTION } from "../../redaction/redaction-version.ts";
 import { REDACTED } from "../../lib/secret.ts";
 import { HIDDEN, redactName, toAddress, toLocation } from "./names.ts";
 

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
 import { parseJson } from "../../lib/json.ts";
-import { REDACTION } from "../../lib/redaction-version.ts";
+import { REDACTION } from "../../redaction/redaction-version.ts";
 import { timeOf, type AuditEntry } from "../audit-entry.ts";
 import { isUnanswered } from "../unanswered.ts";
 import { UsageTracker, type Usage, type UsageOptions } from "../events/usage-tracker.ts";

@@ -1,5 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { findLoginName } from "../../lib/login-path.ts";
+import { findLoginName } from "../../redaction/login-path.ts";
 import type { AuditEntry } from "../audit-entry.ts";
 import { BoundedMap } from "./bounded-map.ts";
 import { HIDDEN, loggedLocation, toLocation, toName, usernameOf, type Location } from "./names.ts";

@@ -1,7 +1,7 @@
-import type { Span } from "../../lib/find-credentials.ts";
-import { findRandomText, readsAsWords, replaceSpans } from "../../lib/find-random-text.ts";
+import type { Span } from "../../redaction/find-credentials.ts";
+import { findRandomText, readsAsWords, replaceSpans } from "../../redaction/find-random-text.ts";
 import { isRecord } from "../../lib/json.ts";
-import { redactServerMessage, redactShares } from "../../lib/redact-server-text.ts";
+import { redactServerMessage, redactShares } from "../../redaction/redact-server-text.ts";
 import { findPersonalTokens, redact, REDACTED } from "../../lib/secret.ts";
 import type { AuditEntry, EntryAuth } from "../audit-entry.ts";
 

@@ -1,5 +1,5 @@
 import { isRecord } from "../../lib/json.ts";
-import { redactServerMessage } from "../../lib/redact-server-text.ts";
+import { redactServerMessage } from "../../redaction/redact-server-text.ts";
 import { REDACTED } from "../../lib/secret.ts";
 import type { AuditEntry } from "../audit-entry.ts";
 import type { Outcome } from "./audited-request.ts";

@@ -1,5 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { PROBE_PARAMETER } from "../../lib/probe-mark.ts";
+import { PROBE_PARAMETER } from "../../vocabulary/probe-mark.ts";
 import { BoundedMap } from "./bounded-map.ts";
 import type { Digest } from "./digest.ts";
 import type { ParsedRequest } from "./parse-request.ts";

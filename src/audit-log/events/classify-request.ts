@@ -2,7 +2,7 @@
  * Decides which requests raise an alert. alerts/loki/audit-log.yaml has the same filters, and one test checks both
  * against real logs.
  */
-import type { AuditEventKind } from "../../lib/audit-events.ts";
+import type { AuditEventKind } from "../../vocabulary/audit-events.ts";
 import type { AuditedRequest } from "../activity/audited-request.ts";
 
 const WRITES: ReadonlySet<string> = new Set(["create", "update", "patch", "delete"]);

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { UNUSUAL_READS } from "../../lib/audit-events.ts";
+import type { UNUSUAL_READS } from "../../vocabulary/audit-events.ts";
 import type { AuditedRequest } from "../activity/audited-request.ts";
 import { BUCKETS, type BucketCounts } from "./bucket-counts.ts";
 import { minuteOf } from "./request-tally.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { AUDIT_EVENT_KINDS, type AuditEventKind } from "../../lib/audit-events.ts";
+import { AUDIT_EVENT_KINDS, type AuditEventKind } from "../../vocabulary/audit-events.ts";
 
 /** The latest time that a caller did something that alerts. Names and paths are UNTRUSTED. */
 export const AuditEvent = z.object({

@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { UNUSUAL_READS, type AuditEventKind } from "../../lib/audit-events.ts";
+import { UNUSUAL_READS, type AuditEventKind } from "../../vocabulary/audit-events.ts";
 import { cacheAge, type Clock, type Timestamp } from "../../lib/clock.ts";
 import { parseJson } from "../../lib/json.ts";
-import { REDACTION } from "../../lib/redaction-version.ts";
+import { REDACTION } from "../../redaction/redaction-version.ts";
 import type { AuditedRequest, Outcome } from "../activity/audited-request.ts";
 import { BucketCounts } from "./bucket-counts.ts";
 import { Load, measureLoad } from "./caller-load.ts";

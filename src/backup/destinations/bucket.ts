@@ -1,5 +1,5 @@
 import { Archived } from "../../cloud/object-failures.ts";
-import { isScheduled } from "../../lib/backups.ts";
+import { isScheduled } from "../../vocabulary/backups.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { listWithAttribution, type Attribution, type AttributionOptions } from "../attribution.ts";

@@ -1,7 +1,12 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
-import { kubernetesFailure, kubernetesStatusOf, openKubernetes, type KubernetesLogin } from "../../lib/kubernetes.ts";
+import {
+  kubernetesFailure,
+  kubernetesStatusOf,
+  openKubernetes,
+  type KubernetesLogin,
+} from "../../kubernetes/client.ts";
 import type { BackupReport } from "../listing.ts";
 import type { DestinationClient } from "../destination-client.ts";
 import { listingOfReport } from "../report.ts";

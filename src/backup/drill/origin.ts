@@ -1,5 +1,5 @@
 import { refusal } from "../../lib/failure.ts";
-import { compareVersions, parseVersion } from "../../lib/version.ts";
+import { compareVersions, parseVersion } from "../../vocabulary/version.ts";
 import type { Product, VaultCluster } from "../../vault/cluster.ts";
 import type { SnapshotMetadata } from "../snapshot-metadata.ts";
 import { nameOf, PRODUCT_NAMES, type ScratchServer, type ServerBinary } from "./scratch-server.ts";

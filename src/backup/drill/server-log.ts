@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { parseJson } from "../../lib/json.ts";
 import type { Logger } from "../../lib/logger.ts";
-import { redactServerMessage } from "../../lib/redact-server-text.ts";
+import { redactServerMessage } from "../../redaction/redact-server-text.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { Observations, SettingNames } from "./scratch-server.ts";
 

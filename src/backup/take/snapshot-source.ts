@@ -1,4 +1,4 @@
-import { foreignNodeFailure, isForeignId } from "../../lib/cluster-id.ts";
+import { foreignNodeFailure, isForeignId } from "../../vocabulary/cluster-id.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";

@@ -2,7 +2,7 @@ import type { RecordFilter } from "../../audit-log/record-filter.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { parseDuration } from "../../lib/duration.ts";
 import { suggestion } from "../../lib/nearest.ts";
-import { REVOCATION_LIST_NAME } from "../../lib/revocation-list.ts";
+import { REVOCATION_LIST_NAME } from "../../vocabulary/revocation-list.ts";
 
 export type SearchFlags = {
   readonly file: readonly string[];

@@ -16,7 +16,7 @@ import { makeRevocationList } from "../../audit-log/revocation-list.ts";
 import type { Actor } from "../../audit-log/access-tally.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { FailureError, refusal } from "../../lib/failure.ts";
-import { MAX_REVOKED } from "../../lib/revocation-list.ts";
+import { MAX_REVOKED } from "../../vocabulary/revocation-list.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { SearchFlags } from "./parse-search.ts";
 import type { Progress } from "./progress.ts";

@@ -18,7 +18,7 @@ import { nativeSamples } from "../../exporter/native/samples.ts";
 import { afterLimit, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { untilAborted } from "../../lib/deadline.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
-import { newProbeMark } from "../../lib/probe-mark.ts";
+import { newProbeMark } from "../../vocabulary/probe-mark.ts";
 import { timeoutSignal } from "../../lib/running-time.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { OperatorEnd, Product, VaultCluster } from "../../vault/cluster.ts";

@@ -1,6 +1,6 @@
 import { isUnread } from "../../diagnosis/facts/kms-keys.ts";
 import type { KeyReport } from "../../kms/report.ts";
-import { OWN_IDENTITY_NOTE } from "../../lib/key-condition.ts";
+import { OWN_IDENTITY_NOTE } from "../../vocabulary/key-condition.ts";
 import { ok, warning, type Verdict } from "../verdict.ts";
 import type { ClusterExam } from "./examine.ts";
 import { reportProblems } from "./rule.ts";

@@ -2,7 +2,7 @@ import { kubernetesNeedsFor } from "../../actions/policy.ts";
 import type { Settings } from "../../app/load-settings.ts";
 import type { StatefulSet, Workload } from "../../kubernetes/workload.ts";
 import { toFailure } from "../../lib/failure.ts";
-import { describeGrant, grantsFor, type Grant } from "../../lib/kubernetes-role.ts";
+import { describeGrant, grantsFor, type Grant } from "../../vocabulary/kubernetes-role.ts";
 import { policySources } from "../subcommands/policy.ts";
 import { ok, problem, splitAdvice, warning, type Verdict } from "../verdict.ts";
 

@@ -6,7 +6,7 @@ import { isTimeout, toFailure } from "../../lib/failure.ts";
 import { probeDirectory } from "../../lib/files/probe-directory.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import { timeoutSignal } from "../../lib/running-time.ts";
-import { renderPolicyRule } from "../../lib/vault-policy.ts";
+import { renderPolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { raftSnapshot } from "../../vault/endpoints/raft.ts";
 import { ownCapabilities } from "../../vault/endpoints/tokens.ts";

@@ -1,5 +1,5 @@
 import type { ReportKind, Reports } from "../../diagnosis/reports/reporter.ts";
-import type { ClusterNames } from "../../lib/cluster-names.ts";
+import type { ClusterNames } from "../../vocabulary/cluster-names.ts";
 
 export type ReportRequest<Kind extends ReportKind> = {
   readonly kind: Kind;

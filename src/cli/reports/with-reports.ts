@@ -1,5 +1,5 @@
 import type { ReportKind } from "../../diagnosis/reports/reporter.ts";
-import { whyNotUsable } from "../../lib/cluster-names.ts";
+import { whyNotUsable } from "../../vocabulary/cluster-names.ts";
 import { EXIT } from "../io.ts";
 import type { AnyTerminal } from "../options.ts";
 import type { ReportRequest, ReportSource } from "./report-source.ts";

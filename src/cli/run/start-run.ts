@@ -1,6 +1,6 @@
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { loadRunbook, loadRunbooks } from "../../app/load-settings.ts";
-import { gateDemand } from "../../lib/danger.ts";
+import { gateDemand } from "../../vocabulary/danger.ts";
 import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
 import type { SearchableRunbook } from "../../runbook/request/search.ts";
 import type { Step } from "../../runbook/schema.ts";

@@ -5,7 +5,7 @@ import { argvText } from "../../actions/shared/programs.ts";
 import type { Call } from "../../config/sections/calls.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { Json } from "../../lib/json.ts";
-import { RESPONSE_PREFIX, asText, fillJson, placeholdersIn } from "../../lib/placeholders.ts";
+import { RESPONSE_PREFIX, asText, fillJson, placeholdersIn } from "../../vocabulary/placeholders.ts";
 import { sampleResponse } from "../../runbook-test/sample-response.ts";
 import { inputDefault, readInputText } from "../../runbook/input-value.ts";
 import { flowYaml, type Starter } from "./starters.ts";

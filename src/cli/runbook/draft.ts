@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { gateDemand, type Danger } from "../../lib/danger.ts";
+import { gateDemand, type Danger } from "../../vocabulary/danger.ts";
 import { flowYaml, type Starter } from "./starters.ts";
 
 /** The user's answers to `runbook new`. */

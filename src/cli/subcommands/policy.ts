@@ -21,7 +21,7 @@ import {
   mintedPolicyName,
   renderPolicy,
   type PolicyRule,
-} from "../../lib/vault-policy.ts";
+} from "../../vocabulary/vault-policy.ts";
 import { withIncluded } from "../../runbook/catalog/load.ts";
 import { restoreDrillPolicy } from "../../vault/endpoints/inventory.ts";
 import { SNAPSHOT_POLICY } from "../../vault/endpoints/raft.ts";

@@ -3,7 +3,7 @@ import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { registryFor } from "../../actions/registry.ts";
 import type { Call } from "../../config/sections/calls.ts";
-import { gateDemand } from "../../lib/danger.ts";
+import { gateDemand } from "../../vocabulary/danger.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { builtinRunbooks } from "../../lib/package/files.ts";
 import { plain } from "../../lib/plain-text.ts";

@@ -3,7 +3,7 @@ import type { Config } from "../../config/schema.ts";
 import type { SecretSource } from "../../config/sections/values.ts";
 import type { Failure } from "../../lib/failure.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
-import { DEFAULT_COMMAND } from "../../lib/slash-command.ts";
+import { DEFAULT_COMMAND } from "../../vocabulary/slash-command.ts";
 import type { SlackAccount } from "../../people/access/sources.ts";
 import type { ApiResult, SlackCheckResults, TokenHolder, DirectoryResult } from "../../slack/setup/examine-slack.ts";
 import { requestUrl } from "../../slack/setup/manifest.ts";

@@ -8,7 +8,7 @@ import { createDirectoryStorage } from "../../backup/destinations/directory-stor
 import { unpack } from "../../backup/snapshot/unpack.ts";
 import { writeVerified } from "../../backup/stored-snapshots.ts";
 import { formatBytes } from "../../lib/bytes.ts";
-import { identifyCluster } from "../../lib/identify-cluster.ts";
+import { identifyCluster } from "../../vocabulary/identify-cluster.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import { readDrillRecords } from "../../runs/store/drill-records.ts";
 import { chooseCluster } from "../choose-cluster.ts";

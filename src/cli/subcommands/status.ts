@@ -9,9 +9,9 @@ import {
   type ProblemView,
 } from "../../diagnosis/views/status-view.ts";
 import { wait } from "../../lib/clock.ts";
-import { noticeOf } from "../../lib/cluster-notice.ts";
+import { noticeOf } from "../../vocabulary/cluster-notice.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { clientQuotes } from "../../lib/select-quotes.ts";
+import { clientQuotes } from "../../vocabulary/select-quotes.ts";
 import { completeCommands, EXIT, table, type Advising, type Io } from "../io.ts";
 import { nextActionLines, quoteLines } from "../next-action.ts";
 import type { AnyTerminal } from "../options.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { UNUSUAL_READS } from "../../lib/audit-events.ts";
+import { UNUSUAL_READS } from "../../vocabulary/audit-events.ts";
 import { trimSlashes } from "../../lib/slashes.ts";
 import { Interval } from "../../runbook/schema.ts";
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { USUAL_PKI_MOUNTS } from "../../lib/vault-policy.ts";
+import { USUAL_PKI_MOUNTS } from "../../vocabulary/vault-policy.ts";
 import { Interval } from "../../runbook/schema.ts";
 import { Auth } from "./auth.ts";
 import { LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";

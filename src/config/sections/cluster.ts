@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { DEFAULT_POD_SELECTOR } from "../../lib/pod-selector.ts";
+import { DEFAULT_POD_SELECTOR } from "../../vocabulary/pod-selector.ts";
 import { Interval } from "../../runbook/schema.ts";
 import { Auth } from "./auth.ts";
 import { Backup } from "./backup/backup.ts";

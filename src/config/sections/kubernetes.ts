@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { SELF_HEALER_KINDS } from "../../lib/kubernetes-role.ts";
+import { SELF_HEALER_KINDS } from "../../vocabulary/kubernetes-role.ts";
 import { KubernetesName } from "./values.ts";
 
 const SelfHealer = z.strictObject({

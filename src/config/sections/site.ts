@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { z } from "zod";
-import { PLACEHOLDER } from "../../lib/site.ts";
+import { PLACEHOLDER } from "../../vocabulary/site.ts";
 
 const Line = z
   .string()

@@ -1,6 +1,6 @@
 import { canExplain } from "../evaluation/explained-problems.ts";
 import { isAlertOfProblem } from "../evaluation/firing.ts";
-import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
+import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../../vocabulary/recovery-runbook.ts";
 import { coversProblem, type NextAction } from "./next-action.ts";
 import type { Problem } from "../evaluation/problem.ts";
 import { PROBLEMS } from "../problems/index.ts";

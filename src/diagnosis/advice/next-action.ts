@@ -1,8 +1,8 @@
-import { tailor } from "../../lib/cluster-setup.ts";
-import { operatorNotes } from "../../lib/kubernetes-operators.ts";
-import { NODES_DOWN } from "../../lib/procedure.ts";
-import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
-import { clientQuotes } from "../../lib/select-quotes.ts";
+import { tailor } from "../../vocabulary/cluster-setup.ts";
+import { operatorNotes } from "../../vocabulary/kubernetes-operators.ts";
+import { NODES_DOWN } from "../../vocabulary/procedure.ts";
+import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../../vocabulary/recovery-runbook.ts";
+import { clientQuotes } from "../../vocabulary/select-quotes.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import type { Evaluation, FoundProblem } from "../evaluation/evaluation.ts";
 import { viewOf } from "../observation/leader-status.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
-import { PROCEDURES, type Procedure } from "../../lib/procedure.ts";
+import { PROCEDURES, type Procedure } from "../../vocabulary/procedure.ts";
 
 /** The record of a run's effects on a cluster. Dry runs have no such record; drills do, because their calls are real. */
 export type RecordedRun = {

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import type { Instruction } from "../../lib/manual-remedy.ts";
-import { NODES_DOWN } from "../../lib/procedure.ts";
+import type { Instruction } from "../../vocabulary/manual-remedy.ts";
+import { NODES_DOWN } from "../../vocabulary/procedure.ts";
 import type { Evaluation, FoundProblem } from "../evaluation/evaluation.ts";
 import { canExplain } from "../evaluation/explained-problems.ts";
 import { isNodeUnsealed, type Operations } from "../facts/operations.ts";

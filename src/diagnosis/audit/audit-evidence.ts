@@ -1,6 +1,6 @@
 import type { Change } from "../../audit-log/activity/change.ts";
 import type { ClusterAudit } from "../../audit-log/cluster-audit.ts";
-import type { ClientFix } from "../../lib/client-fixes.ts";
+import type { ClientFix } from "../../vocabulary/client-fixes.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { LogQuote } from "../logs/log-quote.ts";
 import type { ClientExplainer } from "../why/answer.ts";

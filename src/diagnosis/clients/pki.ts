@@ -1,4 +1,4 @@
-import { DAY_MS } from "../../lib/alert-thresholds.ts";
+import { DAY_MS } from "../../vocabulary/alert-thresholds.ts";
 import { readCrlDates } from "../../lib/crl-dates.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { toFailure, type FailureReason } from "../../lib/failure.ts";

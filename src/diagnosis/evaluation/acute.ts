@@ -1,5 +1,5 @@
-import { isAuditEventAlert } from "../../lib/audit-events.ts";
-import { RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
+import { isAuditEventAlert } from "../../vocabulary/audit-events.ts";
+import { RECOVERY_RUNBOOKS } from "../../vocabulary/recovery-runbook.ts";
 import type { Evaluation, FoundProblem } from "./evaluation.ts";
 import { isNodeUnsealed } from "../facts/operations.ts";
 import { isAlertOfProblem, type FiringAlertSummary } from "./firing.ts";

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import type { ClusterSetup } from "../../lib/cluster-setup.ts";
-import { clusterPorts } from "../../lib/raft.ts";
+import type { ClusterSetup } from "../../vocabulary/cluster-setup.ts";
+import { clusterPorts } from "../../vocabulary/raft.ts";
 import { canRuleOut, isShownByAuditLog, withAuditFindings } from "../audit/findings.ts";
 import { buildClientDependencyStatus } from "../clients/expiring.ts";
 import { uncheckedParts } from "../delivery/verdict.ts";

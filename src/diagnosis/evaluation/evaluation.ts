@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import type { ClusterSetup } from "../../lib/cluster-setup.ts";
-import type { Site } from "../../lib/site.ts";
+import type { ClusterSetup } from "../../vocabulary/cluster-setup.ts";
+import type { Site } from "../../vocabulary/site.ts";
 import type { AuditEvidence } from "../audit/audit-evidence.ts";
 import type { ClientDependencyStatus } from "../clients/expiring.ts";
 import type { UnknownReason } from "../facts/fact.ts";

@@ -1,4 +1,4 @@
-import { NODES_DOWN } from "../../lib/procedure.ts";
+import { NODES_DOWN } from "../../vocabulary/procedure.ts";
 import type { RunInCharge } from "../advice/recorded-run.ts";
 
 /** The problems that can appear while one node is stopped, started and unsealed, and leadership moves. */

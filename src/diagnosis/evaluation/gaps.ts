@@ -1,4 +1,4 @@
-import { LIST_NODES } from "../../lib/out-of-reach.ts";
+import { LIST_NODES } from "../../vocabulary/out-of-reach.ts";
 import type { Evaluation, UnknownProblem } from "./evaluation.ts";
 
 /** The subjects that are unknown for the same reason. */

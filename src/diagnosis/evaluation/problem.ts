@@ -1,9 +1,9 @@
-import { ALERT_THRESHOLDS, type AlertThresholds } from "../../lib/alert-thresholds.ts";
+import { ALERT_THRESHOLDS, type AlertThresholds } from "../../vocabulary/alert-thresholds.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { tailor, type ClusterSetup } from "../../lib/cluster-setup.ts";
+import { tailor, type ClusterSetup } from "../../vocabulary/cluster-setup.ts";
 import type { Failure } from "../../lib/failure.ts";
-import { DEFAULT_CLUSTER_PORT } from "../../lib/raft.ts";
-import { FORBIDDABLE_REMEDIES, type ForbiddableRemedy, type Remedy } from "../../lib/remedy.ts";
+import { DEFAULT_CLUSTER_PORT } from "../../vocabulary/raft.ts";
+import { FORBIDDABLE_REMEDIES, type ForbiddableRemedy, type Remedy } from "../../vocabulary/remedy.ts";
 import type { ClusterLogs } from "../../server-log/node-log.ts";
 import type { AuditEvidence } from "../audit/audit-evidence.ts";
 import type { SeenCertificates } from "../observation/certificate-changes.ts";

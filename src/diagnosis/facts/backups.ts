@@ -1,6 +1,6 @@
 import type { BackupListing, BackupReport, BrokenBackup } from "../../backup/listing.ts";
 import type { BackupWatch } from "../../backup/watch.ts";
-import { backupTime, lastScheduledTime } from "../../lib/backups.ts";
+import { backupTime, lastScheduledTime } from "../../vocabulary/backups.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { defineFact } from "./fact.ts";

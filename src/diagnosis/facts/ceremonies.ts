@@ -1,5 +1,5 @@
 import { FailureError } from "../../lib/failure.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { Product } from "../../vault/cluster.ts";
 import type { Endpoint } from "../../vault/endpoint.ts";

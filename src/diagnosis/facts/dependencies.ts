@@ -1,4 +1,4 @@
-import { ALERT_THRESHOLDS } from "../../lib/alert-thresholds.ts";
+import { ALERT_THRESHOLDS } from "../../vocabulary/alert-thresholds.ts";
 import { stopwatch, type Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";

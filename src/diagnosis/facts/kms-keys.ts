@@ -1,6 +1,6 @@
 import type { KeyReport } from "../../kms/report.ts";
 import { toFailure } from "../../lib/failure.ts";
-import type { KeyCondition } from "../../lib/key-condition.ts";
+import type { KeyCondition } from "../../vocabulary/key-condition.ts";
 import { defineFact, type Dated } from "./fact.ts";
 
 type KmsKeys = {

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
-import { hostAndPort, matchRaftMembers } from "../../lib/raft.ts";
+import { hostAndPort, matchRaftMembers } from "../../vocabulary/raft.ts";
 import { sysHaStatus, type HaNode } from "../../vault/endpoints/health.ts";
 import type { AutopilotState, RaftServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { toFailure } from "../../lib/failure.ts";
-import { leadsSince } from "../../lib/leadership.ts";
-import { byReach, SEALING_ACTIONS, type Procedure } from "../../lib/procedure.ts";
+import { leadsSince } from "../../vocabulary/leadership.ts";
+import { byReach, SEALING_ACTIONS, type Procedure } from "../../vocabulary/procedure.ts";
 import { defineFact, type FactReads } from "./fact.ts";
 import { viewOf } from "../observation/leader-status.ts";
 import type { NodeView } from "../observation/observation.ts";

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { leadsSince } from "../../lib/leadership.ts";
+import { leadsSince } from "../../vocabulary/leadership.ts";
 import { sealBackendStatus, type SealBackendStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../observation/call-budget.ts";

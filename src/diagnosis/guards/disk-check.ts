@@ -1,8 +1,8 @@
-import { DAY_MS } from "../../lib/alert-thresholds.ts";
-import type { Instruction } from "../../lib/manual-remedy.ts";
-import { NON_MEMBER } from "../../lib/raft.ts";
+import { DAY_MS } from "../../vocabulary/alert-thresholds.ts";
+import type { Instruction } from "../../vocabulary/manual-remedy.ts";
+import { NON_MEMBER } from "../../vocabulary/raft.ts";
 import { shellWord } from "../../lib/shell-word.ts";
-import { fillCommand } from "../../lib/site.ts";
+import { fillCommand } from "../../vocabulary/site.ts";
 import type { Evaluation } from "../evaluation/evaluation.ts";
 import { timeOf } from "../evaluation/intentional-seal.ts";
 import { hasConfirmedLeader, viewOf } from "../observation/leader-status.ts";

@@ -1,6 +1,6 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
-import { ALL_PROBLEMS, type Instruction } from "../../lib/manual-remedy.ts";
-import { NO_LEADER, NON_MEMBER } from "../../lib/raft.ts";
+import { ALL_PROBLEMS, type Instruction } from "../../vocabulary/manual-remedy.ts";
+import { NO_LEADER, NON_MEMBER } from "../../vocabulary/raft.ts";
 import type { FoundProblem, Evaluation } from "../evaluation/evaluation.ts";
 import { hasConfirmedLeader, viewOf } from "../observation/leader-status.ts";
 import { isUnsealed } from "../observation/node-state.ts";

@@ -3,8 +3,8 @@
  * from the history of the nodes, so it holds whether the change was made by a run, by hand, or was given up halfway.
  */
 import type { Timestamp } from "../../lib/clock.ts";
-import { quorum } from "../../lib/raft.ts";
-import { isOlderVersion } from "../../lib/version.ts";
+import { quorum } from "../../vocabulary/raft.ts";
+import { isOlderVersion } from "../../vocabulary/version.ts";
 import type { ClusterState, Finding } from "../evaluation/problem.ts";
 import { isNodeUnsealed, type Operations } from "../facts/operations.ts";
 import type { LeaderStatus } from "../observation/leader-status.ts";

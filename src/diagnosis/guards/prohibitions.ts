@@ -1,4 +1,4 @@
-import { REMEDIES, type ForbiddableRemedy } from "../../lib/remedy.ts";
+import { REMEDIES, type ForbiddableRemedy } from "../../vocabulary/remedy.ts";
 import type { FoundProblem } from "../evaluation/evaluation.ts";
 
 type ProblemProhibitions = Pick<FoundProblem, "forbids" | "forbidsAt" | "forbidsOn" | "node" | "exempt">;

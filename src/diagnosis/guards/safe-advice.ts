@@ -1,5 +1,5 @@
-import { tailor } from "../../lib/cluster-setup.ts";
-import { keepsData, REMEDIES } from "../../lib/remedy.ts";
+import { tailor } from "../../vocabulary/cluster-setup.ts";
+import { keepsData, REMEDIES } from "../../vocabulary/remedy.ts";
 import { isNodeUnsealed } from "../facts/operations.ts";
 import { diskCheckOf } from "./disk-check.ts";
 import { objectToLoss } from "./instructions.ts";

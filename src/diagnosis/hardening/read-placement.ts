@@ -1,7 +1,7 @@
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { PodPlacement } from "../../kubernetes/pod-placement.ts";
 import { toFailure } from "../../lib/failure.ts";
-import { hostAndPort, matchRaftMembers } from "../../lib/raft.ts";
+import { hostAndPort, matchRaftMembers } from "../../vocabulary/raft.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { sysHaStatus, type HaNode } from "../../vault/endpoints/health.ts";

@@ -1,6 +1,6 @@
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { toFailure } from "../../lib/failure.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { Product, VaultCluster } from "../../vault/cluster.ts";
 import type { PodNetwork } from "../../vault/discovery/network-policies.ts";
 import { declaredAuditDevices, sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";

@@ -1,6 +1,6 @@
 import { FailureError } from "../../lib/failure.ts";
 import { parseJson } from "../../lib/json.ts";
-import { withChildNamespaces } from "../../lib/vault-policy.ts";
+import { withChildNamespaces } from "../../vocabulary/vault-policy.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { leasesLookup } from "../../vault/endpoints/leases.ts";
 import { inNamespace } from "../../vault/endpoints/namespaces.ts";

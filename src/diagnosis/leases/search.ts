@@ -1,6 +1,6 @@
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { MOUNTS_POLICY, readMounts, type Mount } from "../../vault/endpoints/mounts.ts";
 import { listNamespaces, NAMESPACES_POLICY, supportsNamespaces } from "../../vault/endpoints/namespaces.ts";

@@ -1,5 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { hostAndPort } from "../../lib/raft.ts";
+import { hostAndPort } from "../../vocabulary/raft.ts";
 import { hintFor, isWellKnown } from "../../server-log/hints.ts";
 import type { ClusterLogs } from "../../server-log/node-log.ts";
 import { subjectOf } from "../../server-log/subject.ts";

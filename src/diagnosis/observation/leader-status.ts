@@ -1,5 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { findLeaderNamedBy, leadsSince, rankLeaders, type LeaderResponses } from "../../lib/leadership.ts";
+import { findLeaderNamedBy, leadsSince, rankLeaders, type LeaderResponses } from "../../vocabulary/leadership.ts";
 import type { Observation, NodeView } from "./observation.ts";
 
 /**

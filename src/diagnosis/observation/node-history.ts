@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { isOlderVersion, parseVersion } from "../../lib/version.ts";
+import { isOlderVersion, parseVersion } from "../../vocabulary/version.ts";
 import type { KnownNodes } from "../../vault/live-nodes.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { Dated } from "../facts/fact.ts";

@@ -1,5 +1,11 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { formerClusterId, isDisputed, isForeignId, ourClusterId, foreignNodeFailure } from "../../lib/cluster-id.ts";
+import {
+  formerClusterId,
+  isDisputed,
+  isForeignId,
+  ourClusterId,
+  foreignNodeFailure,
+} from "../../vocabulary/cluster-id.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { ListenerCertificate } from "../../vault/call.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { DAY_MS } from "../../lib/alert-thresholds.ts";
+import { DAY_MS } from "../../vocabulary/alert-thresholds.ts";
 import { isUnlisted } from "./membership.ts";
 import type { NodeView } from "./observation.ts";
 import { appliedIndex, newestIndex, soleLeader, type LeaderPosition, type RaftObservation } from "./raft-leader.ts";

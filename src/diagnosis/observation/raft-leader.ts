@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { leadsSince } from "../../lib/leadership.ts";
-import { quorum } from "../../lib/raft.ts";
+import { leadsSince } from "../../vocabulary/leadership.ts";
+import { quorum } from "../../vocabulary/raft.ts";
 import type { Dated, Reading } from "../facts/fact.ts";
 import type { Member } from "../facts/members.ts";
 import type { Processes } from "../facts/processes.ts";

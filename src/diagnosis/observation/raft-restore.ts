@@ -1,4 +1,4 @@
-import { quorum } from "../../lib/raft.ts";
+import { quorum } from "../../vocabulary/raft.ts";
 import { isNodeUnsealed } from "../facts/operations.ts";
 import { viewOf } from "./leader-status.ts";
 import { isUnlisted } from "./membership.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { DAY_MS } from "../../lib/alert-thresholds.ts";
-import { quorum } from "../../lib/raft.ts";
+import { DAY_MS } from "../../vocabulary/alert-thresholds.ts";
+import { quorum } from "../../vocabulary/raft.ts";
 import { isNodeUnsealed } from "../facts/operations.ts";
 import { viewOf } from "./leader-status.ts";
 import { isUnlisted } from "./membership.ts";

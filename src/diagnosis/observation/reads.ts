@@ -1,6 +1,6 @@
 import type { BackupWatch } from "../../backup/watch.ts";
 import type { KeyReport } from "../../kms/report.ts";
-import type { AlertThresholds } from "../../lib/alert-thresholds.ts";
+import type { AlertThresholds } from "../../vocabulary/alert-thresholds.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { ClusterLogs } from "../../server-log/node-log.ts";

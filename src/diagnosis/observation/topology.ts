@@ -1,4 +1,4 @@
-import { quorum } from "../../lib/raft.ts";
+import { quorum } from "../../vocabulary/raft.ts";
 import { evaluateMember } from "../facts/members.ts";
 import type { Member, MemberHealth } from "../facts/members.ts";
 import type { Progress } from "../facts/progress.ts";

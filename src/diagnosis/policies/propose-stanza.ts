@@ -2,7 +2,7 @@
  * The stanza that allows a denied request and changes nothing else. A stanza for an exact path overrides every wildcard
  * there, for everyone who has it, so its effect is compared with the present rules.
  */
-import { renderPolicyRule } from "../../lib/vault-policy.ts";
+import { renderPolicyRule } from "../../vocabulary/vault-policy.ts";
 import { evaluateRequest, type AclRequest } from "./evaluate-request.ts";
 import { findDecidingRules, hasWildcard, otherSlash, type RulePath } from "./match-rules.ts";
 import { mergeCapabilities, parsePolicy } from "./parse-policy.ts";

@@ -1,5 +1,5 @@
 /* The releases in which Vault and OpenBao changed how they apply a policy. */
-import { compareVersions, parseVersion, type Version } from "../../lib/version.ts";
+import { compareVersions, parseVersion, type Version } from "../../vocabulary/version.ts";
 import type { Product } from "../../vault/cluster.ts";
 
 export type Server = { readonly product: Product; readonly version: string | undefined };

@@ -1,4 +1,4 @@
-import { CLIENT_ADDRESS } from "../../lib/client-address.ts";
+import { CLIENT_ADDRESS } from "../../vocabulary/client-address.ts";
 import { defineProblem, type ClusterState } from "../evaluation/problem.ts";
 import { describeFailure, isGatewayError, KEEP_CLOSED } from "../observation/address-failure.ts";
 import type { NodeView } from "../observation/observation.ts";

@@ -1,4 +1,4 @@
-import { CLIENT_ADDRESS } from "../../lib/client-address.ts";
+import { CLIENT_ADDRESS } from "../../vocabulary/client-address.ts";
 import type { FailureReason } from "../../lib/failure.ts";
 import { describeFailure, isGatewayError, KEEP_CLOSED } from "../observation/address-failure.ts";
 import { hasConfirmedLeader } from "../observation/leader-status.ts";

@@ -1,4 +1,4 @@
-import { mayBeUnfinished } from "../../lib/backups.ts";
+import { mayBeUnfinished } from "../../vocabulary/backups.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
 import { describeFlaw } from "../views/describe-backup.ts";
 import type { ListedDestination } from "../facts/backups.ts";

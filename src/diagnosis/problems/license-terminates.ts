@@ -1,4 +1,4 @@
-import { DAY_MS } from "../../lib/alert-thresholds.ts";
+import { DAY_MS } from "../../vocabulary/alert-thresholds.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
 import { defineProblem, thresholdsOf } from "../evaluation/problem.ts";
 

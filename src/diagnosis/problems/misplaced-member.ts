@@ -1,4 +1,4 @@
-import { hostAndPort, isSameHost } from "../../lib/raft.ts";
+import { hostAndPort, isSameHost } from "../../vocabulary/raft.ts";
 import { viewOf } from "../observation/leader-status.ts";
 import type { NodeView } from "../observation/observation.ts";
 import { defineProblem, type ClusterState } from "../evaluation/problem.ts";

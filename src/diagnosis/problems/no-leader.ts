@@ -1,4 +1,4 @@
-import { NO_LEADER } from "../../lib/raft.ts";
+import { NO_LEADER } from "../../vocabulary/raft.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 import { findUnresponsiveLeader } from "../observation/unresponsive-leader.ts";
 

@@ -1,4 +1,4 @@
-import { NON_MEMBER } from "../../lib/raft.ts";
+import { NON_MEMBER } from "../../vocabulary/raft.ts";
 import { timeOf } from "../evaluation/intentional-seal.ts";
 import type { NodeView } from "../observation/observation.ts";
 import { defineProblem } from "../evaluation/problem.ts";

@@ -1,4 +1,4 @@
-import { NODES_DOWN } from "../../lib/procedure.ts";
+import { NODES_DOWN } from "../../vocabulary/procedure.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 import { hasConfirmedLeader } from "../observation/leader-status.ts";
 

@@ -1,4 +1,4 @@
-import { parseVersion } from "../../lib/version.ts";
+import { parseVersion } from "../../vocabulary/version.ts";
 import type { NodeStatus } from "../observation/observation.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 

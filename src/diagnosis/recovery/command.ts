@@ -1,5 +1,5 @@
-import { nodeCommand, type NodeCommand } from "../../lib/node-command.ts";
-import { PACKAGES } from "../../lib/site.ts";
+import { nodeCommand, type NodeCommand } from "../../vocabulary/node-command.ts";
+import { PACKAGES } from "../../vocabulary/site.ts";
 import type { Evaluation } from "../evaluation/evaluation.ts";
 import { leastVersionOf } from "../guards/outdated-nodes.ts";
 import { viewOf } from "../observation/leader-status.ts";

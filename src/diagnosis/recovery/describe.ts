@@ -1,4 +1,4 @@
-import { clusterPorts } from "../../lib/raft.ts";
+import { clusterPorts } from "../../vocabulary/raft.ts";
 import type { Evaluation, FoundProblem } from "../evaluation/evaluation.ts";
 import { SEALED_ON_PURPOSE } from "../evaluation/intentional-seal.ts";
 import { advertisedLeaders } from "../observation/leader-status.ts";

@@ -1,5 +1,5 @@
-import type { NodeCommand } from "../../lib/node-command.ts";
-import type { ForbiddableRemedy } from "../../lib/remedy.ts";
+import type { NodeCommand } from "../../vocabulary/node-command.ts";
+import type { ForbiddableRemedy } from "../../vocabulary/remedy.ts";
 import type { RecoveryStep, StepKind } from "./step.ts";
 
 type Wording = {

@@ -1,6 +1,6 @@
 import { ALWAYS_KEPT } from "../../audit-log/activity/change.ts";
 import type { AuditEvent } from "../../audit-log/events/recent-events.ts";
-import { AUDIT_EVENT_KINDS, type AuditEventKind } from "../../lib/audit-events.ts";
+import { AUDIT_EVENT_KINDS, type AuditEventKind } from "../../vocabulary/audit-events.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
 import { shortList } from "../../lib/short-list.ts";

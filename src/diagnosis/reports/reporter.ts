@@ -1,5 +1,5 @@
 import type { Clock } from "../../lib/clock.ts";
-import type { SecretPrefix } from "../../lib/secret-prefix.ts";
+import type { SecretPrefix } from "../../vocabulary/secret-prefix.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { buildAuditView } from "../views/audit-view.ts";
 import type { Evaluation } from "../evaluation/evaluation.ts";

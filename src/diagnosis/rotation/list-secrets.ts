@@ -1,7 +1,7 @@
 import type { Clock } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { toFailure } from "../../lib/failure.ts";
-import type { SecretPrefix } from "../../lib/secret-prefix.ts";
+import type { SecretPrefix } from "../../vocabulary/secret-prefix.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { Expiry } from "../clients/expiry.ts";

@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError, refusal, toFailure, type Failure } from "../../lib/failure.ts";
 import { nearest } from "../../lib/nearest.ts";
-import type { SecretPrefix } from "../../lib/secret-prefix.ts";
+import type { SecretPrefix } from "../../vocabulary/secret-prefix.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { currentVersion, mountTypes, secretNames } from "../../vault/endpoints/kv.ts";
 import type { VaultNode } from "../../vault/node.ts";

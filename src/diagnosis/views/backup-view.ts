@@ -1,6 +1,6 @@
 import type { BackupListing } from "../../backup/listing.ts";
 import type { BackupState, BackupWatch } from "../../backup/watch.ts";
-import { backupTime, lastScheduledTime } from "../../lib/backups.ts";
+import { backupTime, lastScheduledTime } from "../../vocabulary/backups.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { isDrillOverdue, describeLastDrill, describeUnfinished, describeVerification } from "./describe-backup.ts";

@@ -2,7 +2,7 @@ import type { LastDrill } from "../../backup/last-drill.ts";
 import type { BrokenBackup, Flaw } from "../../backup/listing.ts";
 import type { SnapshotSeal } from "../../backup/read-snapshot.ts";
 import type { VerifiedListing } from "../../backup/verified-listing.ts";
-import { mayBeUnfinished, writesAtRisk } from "../../lib/backups.ts";
+import { mayBeUnfinished, writesAtRisk } from "../../vocabulary/backups.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 

@@ -1,6 +1,6 @@
-import { isAuditEventAlert } from "../../lib/audit-events.ts";
+import { isAuditEventAlert } from "../../vocabulary/audit-events.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import type { ClusterSetup } from "../../lib/cluster-setup.ts";
+import type { ClusterSetup } from "../../vocabulary/cluster-setup.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { shortList } from "../../lib/short-list.ts";
 import { balancerAction } from "../advice/balancer-action.ts";

@@ -1,5 +1,5 @@
 /* What `why` gives to the terminal, Slack, the web UI and runs. */
-import type { ClientFix } from "../../lib/client-fixes.ts";
+import type { ClientFix } from "../../vocabulary/client-fixes.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { FailureCause } from "../audit/failure-cause.ts";
 import type { LogQuote } from "../logs/log-quote.ts";

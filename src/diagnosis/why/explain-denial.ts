@@ -1,5 +1,5 @@
 import { shortList } from "../../lib/short-list.ts";
-import { renderPolicyRule } from "../../lib/vault-policy.ts";
+import { renderPolicyRule } from "../../vocabulary/vault-policy.ts";
 import { evaluateRequest, type AclDecision, type AclRequest } from "../policies/evaluate-request.ts";
 import { proposeStanza } from "../policies/propose-stanza.ts";
 import { quote, quotePolicy } from "../policies/quote-policy.ts";

@@ -3,7 +3,7 @@
  * time.
  */
 import { ALWAYS_KEPT, type Change } from "../../audit-log/activity/change.ts";
-import { isSafeFix } from "../../lib/client-fixes.ts";
+import { isSafeFix } from "../../vocabulary/client-fixes.ts";
 import { codeList, describeChange } from "../audit/describe-change.ts";
 import type { Account } from "./answer.ts";
 import { describeLogLines } from "./coincidences.ts";

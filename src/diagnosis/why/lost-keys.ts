@@ -1,7 +1,7 @@
 import { pathInMount } from "../../audit-log/activity/change.ts";
 import type { Flow } from "../../audit-log/activity/flows.ts";
 import type { KeyLoss } from "../../audit-log/activity/secret-shape.ts";
-import { isSafeFix, type ClientFix } from "../../lib/client-fixes.ts";
+import { isSafeFix, type ClientFix } from "../../vocabulary/client-fixes.ts";
 import { codeList, describeChange } from "../audit/describe-change.ts";
 import type { Account } from "./answer.ts";
 import type { WhyContext } from "./context.ts";

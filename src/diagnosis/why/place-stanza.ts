@@ -2,7 +2,7 @@
 import { toId } from "../../audit-log/activity/flows.ts";
 import { MAX_POLICIES, toName } from "../../audit-log/activity/names.ts";
 import { MAX_ENTITIES, type PolicyHolder } from "../../audit-log/activity/policy-holders.ts";
-import type { ClientFix } from "../../lib/client-fixes.ts";
+import type { ClientFix } from "../../vocabulary/client-fixes.ts";
 import { entityById } from "../../vault/endpoints/identity.ts";
 import { policyNames } from "../../vault/endpoints/inventory.ts";
 import { codeList } from "../audit/describe-change.ts";

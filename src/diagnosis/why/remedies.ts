@@ -2,7 +2,7 @@
 import { pathInMount, type Change } from "../../audit-log/activity/change.ts";
 import type { CredentialHistory } from "../../audit-log/activity/credentials.ts";
 import { holdsSecrets } from "../../audit-log/activity/outcome.ts";
-import type { ClientFix } from "../../lib/client-fixes.ts";
+import type { ClientFix } from "../../vocabulary/client-fixes.ts";
 import type { FailureCause } from "../audit/failure-cause.ts";
 import type { Remedy } from "./answer.ts";
 import type { FailureGroup } from "./describe-failure.ts";

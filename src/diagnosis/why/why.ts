@@ -1,10 +1,10 @@
 /* The one answer to "why does this client fail?", for the terminal, Slack, the web UI and runs. */
 import { idOf, isClientPath, type Flow } from "../../audit-log/activity/flows.ts";
 import { lastOf } from "../../audit-log/activity/series.ts";
-import { renderFix } from "../../lib/client-fixes.ts";
+import { renderFix } from "../../vocabulary/client-fixes.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { nearest } from "../../lib/nearest.ts";
-import { pathSpellings } from "../../lib/search-changes.ts";
+import { pathSpellings } from "../../vocabulary/search-changes.ts";
 import { codeList } from "../audit/describe-change.ts";
 import { quote } from "../policies/quote-policy.ts";
 import { findSoleCallers, isNameless } from "./addresses.ts";

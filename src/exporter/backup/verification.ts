@@ -1,7 +1,7 @@
 import type { Damage, Flaw } from "../../backup/listing.ts";
 import type { Verification, VerifiedListing } from "../../backup/verified-listing.ts";
 import type { BackupWatch } from "../../backup/watch.ts";
-import { mayBeUnfinished, writesAtRisk } from "../../lib/backups.ts";
+import { mayBeUnfinished, writesAtRisk } from "../../vocabulary/backups.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import {
   activeProbe,

@@ -1,6 +1,6 @@
 import type { BackupListing, BackupReport, UnverifiedReason, Ignored } from "../../backup/listing.ts";
 import type { BackupWatch } from "../../backup/watch.ts";
-import { backupTime, lastScheduledTime } from "../../lib/backups.ts";
+import { backupTime, lastScheduledTime } from "../../vocabulary/backups.ts";
 import { DRILL_FAMILIES, drillFamilies } from "../backup/restore-drills.ts";
 import { VERIFICATION_FAMILIES, verificationFamilies } from "../backup/verification.ts";
 import {

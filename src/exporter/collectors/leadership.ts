@@ -1,6 +1,6 @@
 import type { NodeProbe } from "../../diagnosis/observation/probe-nodes.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { leadsSince, rankLeaders } from "../../lib/leadership.ts";
+import { leadsSince, rankLeaders } from "../../vocabulary/leadership.ts";
 import { wasRequestedBefore, counter, gauge, withSamples, withValue, type Collector } from "../collector.ts";
 
 const changesTotal = counter(

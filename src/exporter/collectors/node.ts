@@ -1,7 +1,7 @@
 import { isUnsealed } from "../../diagnosis/observation/node-state.ts";
 import type { NodeProbe } from "../../diagnosis/observation/probe-nodes.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { findLeaderNamedBy } from "../../lib/leadership.ts";
+import { findLeaderNamedBy } from "../../vocabulary/leadership.ts";
 import {
   addressProbes,
   wasRequestedBefore,

@@ -1,5 +1,5 @@
-import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
-import { RECOVERY_RUNBOOK } from "../../lib/recovery-runbook.ts";
+import { NEXT_STEP_CHECK } from "../../vocabulary/manual-remedy.ts";
+import { RECOVERY_RUNBOOK } from "../../vocabulary/recovery-runbook.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import type { Values } from "../../runs/engine/run.ts";
 import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";

@@ -4,7 +4,7 @@ import type { Evaluation, FoundProblem } from "../../diagnosis/evaluation/evalua
 import { hasConfirmedLeader } from "../../diagnosis/observation/leader-status.ts";
 import { formatQuote, type LogQuote, type Relevance } from "../../diagnosis/logs/log-quote.ts";
 import type { NodeView } from "../../diagnosis/observation/observation.ts";
-import { briefQuotes } from "../../lib/select-quotes.ts";
+import { briefQuotes } from "../../vocabulary/select-quotes.ts";
 import { buildStatusView, leadProblem, type ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { CONFIRMED_MS } from "../../diagnosis/evaluation/urgency.ts";
 import type { Timestamp } from "../../lib/clock.ts";

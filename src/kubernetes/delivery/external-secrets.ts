@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
-import { SYNC_GROUPS } from "../../lib/delivery-grants.ts";
+import { SYNC_GROUPS } from "../../vocabulary/delivery-grants.ts";
 import { listKind, listWarnings, type ReadContext, type Warning } from "./list.ts";
 import type { NotReady, SyncObject } from "./report.ts";
 import {

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
-import { listGrant } from "../../lib/delivery-grants.ts";
+import { listGrant } from "../../vocabulary/delivery-grants.ts";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import type { Request, Requests } from "../request.ts";
 

@@ -5,9 +5,9 @@ import {
   webhookGrant,
   type ControllerSettings,
   type DeliverySettings,
-} from "../../lib/delivery-grants.ts";
+} from "../../vocabulary/delivery-grants.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
-import type { KubernetesLogin } from "../../lib/kubernetes.ts";
+import type { KubernetesLogin } from "../client.ts";
 import { timeoutSignal } from "../../lib/running-time.ts";
 import { createRequests } from "../request.ts";
 import { readExternalSecrets } from "./external-secrets.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
-import { OPERATOR_SECRET_KINDS, SYNC_GROUPS } from "../../lib/delivery-grants.ts";
+import { OPERATOR_SECRET_KINDS, SYNC_GROUPS } from "../../vocabulary/delivery-grants.ts";
 import { listKind, listWarnings, type ReadContext, type Warning } from "./list.ts";
 import type { NotReady, ObjectRef, SyncObject } from "./report.ts";
 import { Conditions, CustomObject, ifOverdue, neverSynced, refOf, secretMessage, storeMessage } from "./status.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
-import { redactServerMessage } from "../../lib/redact-server-text.ts";
+import { redactServerMessage } from "../../redaction/redact-server-text.ts";
 import type { NotReady, ObjectRef } from "./report.ts";
 
 export const Time = z

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { isIP } from "node:net";
 import { checkServerIdentity, connect } from "node:tls";
 import type { V1MutatingWebhook } from "@kubernetes/client-node";
-import { webhookGrant, type InjectorSettings } from "../../lib/delivery-grants.ts";
+import { webhookGrant, type InjectorSettings } from "../../vocabulary/delivery-grants.ts";
 import { nestedErrorCode } from "../../lib/failure.ts";
 import { timeoutSignal } from "../../lib/running-time.ts";
 import { unreadable, type ReadContext } from "./list.ts";

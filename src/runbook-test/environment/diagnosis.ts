@@ -5,7 +5,7 @@ import { withSources } from "../../app/open-diagnosis.ts";
 import { createDiagnosis } from "../../diagnosis/diagnosis.ts";
 import type { RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import type { Procedure } from "../../lib/procedure.ts";
+import type { Procedure } from "../../vocabulary/procedure.ts";
 import { chargeDeclarationOf } from "../../runbook/in-charge.ts";
 import { createRecordedRuns } from "../../runs/runner/recorded-runs.ts";
 import type { ClusterSetting } from "../cluster-setting.ts";

@@ -4,7 +4,7 @@ import type { KeyReading } from "../../kms/read.ts";
 import { reportOn } from "../../kms/report.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure, FailureReason } from "../../lib/failure.ts";
-import type { KeyCondition } from "../../lib/key-condition.ts";
+import type { KeyCondition } from "../../vocabulary/key-condition.ts";
 import type { KeySetting } from "../change.ts";
 
 /** Reports one key, `unseal`, in the state that the test currently sets; no key while it sets none. */

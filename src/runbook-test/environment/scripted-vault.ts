@@ -1,7 +1,7 @@
 import { mintingFor, requestText } from "../../actions/own/vault-request.ts";
 import type { Call } from "../../config/sections/calls.ts";
 import type { Json } from "../../lib/json.ts";
-import type { Capability } from "../../lib/vault-policy.ts";
+import type { Capability } from "../../vocabulary/vault-policy.ts";
 import type { SimulatedRequest } from "../../sandbox/vault/node-server.ts";
 import { RESPONSES, errors, type Route, type SimulatedResponse } from "../../sandbox/vault/route.ts";
 import { createTokenAccess } from "../../sandbox/vault/token-access.ts";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Clock } from "../../lib/clock.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { handleRoute, handleRequest } from "../../sandbox/vault/handle-request.ts";
 import { setNamespace } from "../../sandbox/vault/namespaces.ts";
 import { createFaults, type SimulatedRequest } from "../../sandbox/vault/node-server.ts";

@@ -2,7 +2,7 @@ import { actionPolicies, readingPolicyFor } from "../../actions/policy.ts";
 import { createDiagnosisMemory, type DiagnosisMemory } from "../../diagnosis/diagnosis.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
-import { mergePolicy } from "../../lib/vault-policy.ts";
+import { mergePolicy } from "../../vocabulary/vault-policy.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
 import { isHiddenEvent } from "../../runs/engine/rounds.ts";
 import { createMemoryStore } from "../../runs/store/sqlite/open.ts";

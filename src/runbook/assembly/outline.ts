@@ -1,4 +1,4 @@
-import { oppositeOf, type SetupTrait } from "../../lib/cluster-setup.ts";
+import { oppositeOf, type SetupTrait } from "../../vocabulary/cluster-setup.ts";
 import { isCommandCall } from "../expression/server-commands.ts";
 import { splitTemplate } from "../expression/split-template.ts";
 import { parseTree, readChain } from "../expression/syntax-tree.ts";

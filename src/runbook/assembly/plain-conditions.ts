@@ -1,4 +1,4 @@
-import type { SetupTrait } from "../../lib/cluster-setup.ts";
+import type { SetupTrait } from "../../vocabulary/cluster-setup.ts";
 import { isRecord } from "../../lib/json.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import { readInputText } from "../input-value.ts";

@@ -2,7 +2,7 @@ import { EvaluationError, type Environment } from "@marcbachmann/cel-js";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration, parseDuration } from "../../lib/duration.ts";
 import { formatIsoTime, parseIsoTime } from "../../lib/iso-time.ts";
-import type { Site } from "../../lib/site.ts";
+import type { Site } from "../../vocabulary/site.ts";
 import { COMMANDS, declareCommands } from "./server-commands.ts";
 
 /** The names that every expression may read, all of them text. A runbook's own names and loop items hide them. */

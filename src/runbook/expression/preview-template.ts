@@ -1,5 +1,5 @@
 import { serialize, type ASTNode } from "@marcbachmann/cel-js";
-import type { CommandContext } from "../../lib/node-command.ts";
+import type { CommandContext } from "../../vocabulary/node-command.ts";
 import { clause, parse, sizeArgumentOf, type Chain, type Vocabulary } from "./describe-expression.ts";
 import { callCommand, COMMAND_FUNCTIONS } from "./server-commands.ts";
 import { splitTemplate } from "./split-template.ts";

@@ -1,5 +1,5 @@
 import type { ASTNode, Environment } from "@marcbachmann/cel-js";
-import { NODE_COMMANDS, nodeCommand, type CommandContext, type NodeCommand } from "../../lib/node-command.ts";
+import { NODE_COMMANDS, nodeCommand, type CommandContext, type NodeCommand } from "../../vocabulary/node-command.ts";
 
 /** The compiler passes this variable, a `CommandContext` as JSON, as the first argument of the functions. */
 export const COMMANDS = "commands__";

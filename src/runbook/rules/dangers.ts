@@ -1,4 +1,4 @@
-import { gateDemand, type Danger } from "../../lib/danger.ts";
+import { gateDemand, type Danger } from "../../vocabulary/danger.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import { includedIn } from "../library.ts";

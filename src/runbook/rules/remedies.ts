@@ -1,4 +1,4 @@
-import { ALL_PROBLEMS } from "../../lib/manual-remedy.ts";
+import { ALL_PROBLEMS } from "../../vocabulary/manual-remedy.ts";
 import { givenType } from "../compiled.ts";
 import type { Rule } from "./rule.ts";
 

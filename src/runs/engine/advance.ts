@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import type { Danger } from "../../lib/danger.ts";
+import type { Danger } from "../../vocabulary/danger.ts";
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
-import { withKeyHolders } from "../../lib/site.ts";
+import { withKeyHolders } from "../../vocabulary/site.ts";
 import { isRepeatMarker } from "../../runbook/assembly/marks.ts";
 import { NotKnownYet } from "../../runbook/expression/evaluate.ts";
 import { inputDefault, readInputValue } from "../../runbook/input-value.ts";

@@ -1,5 +1,5 @@
-import { switchOperator } from "../../lib/kubernetes-operators.ts";
-import { withOperator, type NodeLocation } from "../../lib/site.ts";
+import { switchOperator } from "../../vocabulary/kubernetes-operators.ts";
+import { withOperator, type NodeLocation } from "../../vocabulary/site.ts";
 import { productIn } from "./blocks.ts";
 import type { OpenRun, ResolvedCall, Values } from "./run.ts";
 

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
-import type { Site } from "../../lib/site.ts";
+import type { Site } from "../../vocabulary/site.ts";
 import type { Actor, Person, Role } from "../../people/access/person.ts";
 import type { Team } from "../../people/access/team.ts";
 import type { Runbook } from "../../runbook/schema.ts";

@@ -1,4 +1,4 @@
-import { prohibitionOf } from "../../lib/manual-remedy.ts";
+import { prohibitionOf } from "../../vocabulary/manual-remedy.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import { attemptEvaluation, fail, instructionOf } from "./advance.ts";
 import { stepOf, valuesAt } from "./blocks.ts";

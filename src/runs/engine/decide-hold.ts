@@ -1,4 +1,4 @@
-import type { Danger } from "../../lib/danger.ts";
+import type { Danger } from "../../vocabulary/danger.ts";
 import { requestCall } from "./advance.ts";
 import type { Command } from "./commands.ts";
 import { emit, lacksRole, nothing, personOf, refuse, type Decision } from "./decision.ts";

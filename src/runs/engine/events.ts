@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
-import type { Site } from "../../lib/site.ts";
+import type { Site } from "../../vocabulary/site.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Annotated } from "../../runbook/annotations.ts";
 import type { Runbook } from "../../runbook/schema.ts";

@@ -1,5 +1,5 @@
-import type { Danger } from "../../lib/danger.ts";
-import type { ForbiddableRemedy } from "../../lib/remedy.ts";
+import type { Danger } from "../../vocabulary/danger.ts";
+import type { ForbiddableRemedy } from "../../vocabulary/remedy.ts";
 import type { Step, StepKind } from "../../runbook/schema.ts";
 import type { GateTerms } from "./gate-terms.ts";
 

@@ -1,6 +1,6 @@
-import type { Danger } from "../../lib/danger.ts";
+import type { Danger } from "../../vocabulary/danger.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import type { ForbiddableRemedy } from "../../lib/remedy.ts";
+import type { ForbiddableRemedy } from "../../vocabulary/remedy.ts";
 import { marksOf, untilId } from "../../runbook/assembly/marks.ts";
 import {
   chainOf,

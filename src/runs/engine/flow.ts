@@ -1,6 +1,6 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { shellWord } from "../../lib/shell-word.ts";
-import type { Site } from "../../lib/site.ts";
+import type { Site } from "../../vocabulary/site.ts";
 import { marksOf } from "../../runbook/assembly/marks.ts";
 import { constantOf, describeCondition, describeValue } from "../../runbook/expression/describe-expression.ts";
 import { previewTemplate } from "../../runbook/expression/preview-template.ts";

@@ -1,5 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import { gateDemand, type Danger, type GateDemand } from "../../lib/danger.ts";
+import { gateDemand, type Danger, type GateDemand } from "../../vocabulary/danger.ts";
 import { excludesStarter, type Team } from "../../people/access/team.ts";
 import type { DoStep } from "../../runbook/schema.ts";
 import type { Gate } from "./run.ts";

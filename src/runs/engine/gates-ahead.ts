@@ -1,5 +1,5 @@
-import type { Danger } from "../../lib/danger.ts";
-import type { Site } from "../../lib/site.ts";
+import type { Danger } from "../../vocabulary/danger.ts";
+import type { Site } from "../../vocabulary/site.ts";
 import type { Approvals, Team } from "../../people/access/team.ts";
 import { marksOf, RECOVERY } from "../../runbook/assembly/marks.ts";
 import { chargeDeclarationOf } from "../../runbook/in-charge.ts";

@@ -1,5 +1,5 @@
-import { prohibitionOf, REMEDY_CHECK } from "../../lib/manual-remedy.ts";
-import { losesData } from "../../lib/remedy.ts";
+import { prohibitionOf, REMEDY_CHECK } from "../../vocabulary/manual-remedy.ts";
+import { losesData } from "../../vocabulary/remedy.ts";
 import type { FinishedRun, Guard, OpenRun, Phase, ResolvedCall } from "./run.ts";
 
 /**

@@ -1,5 +1,5 @@
-import { operatorNotes } from "../../lib/kubernetes-operators.ts";
-import type { CommandContext } from "../../lib/node-command.ts";
+import { operatorNotes } from "../../vocabulary/kubernetes-operators.ts";
+import type { CommandContext } from "../../vocabulary/node-command.ts";
 import type { Annotations } from "../../runbook/annotations.ts";
 import { COMMANDS } from "../../runbook/expression/server-commands.ts";
 import { showValue, type ScopeValues } from "./program.ts";

@@ -1,4 +1,4 @@
-import type { Danger } from "../../lib/danger.ts";
+import type { Danger } from "../../vocabulary/danger.ts";
 import type { Json } from "../../lib/json.ts";
 import type { Annotated, Annotations } from "../../runbook/annotations.ts";
 import type { RenderedRemedy } from "../../runbook/remedy.ts";

@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
-import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
-import { RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
+import { NEXT_STEP_CHECK } from "../../vocabulary/manual-remedy.ts";
+import { RECOVERY_RUNBOOKS } from "../../vocabulary/recovery-runbook.ts";
 import { readInputText } from "../../runbook/input-value.ts";
 import { allSteps, stepAtPath } from "../../runbook/steps.ts";
 import type { FinishedRun, OpenRun } from "./run.ts";

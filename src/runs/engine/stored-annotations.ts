@@ -1,4 +1,4 @@
-import { needsKeyHolders } from "../../lib/site.ts";
+import { needsKeyHolders } from "../../vocabulary/site.ts";
 import type { Annotated, Annotations } from "../../runbook/annotations.ts";
 import { literalsOf, maskExcept } from "../../runbook/expression/mask-values.ts";
 import { templatesIn } from "../../runbook/format-filled.ts";

@@ -1,7 +1,7 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { describePattern } from "../../runbook/describe-pattern.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
-import { prohibitionOf } from "../../lib/manual-remedy.ts";
+import { prohibitionOf } from "../../vocabulary/manual-remedy.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import { failureChoices } from "./fallback.ts";

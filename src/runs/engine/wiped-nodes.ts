@@ -1,4 +1,4 @@
-import { NON_MEMBER } from "../../lib/raft.ts";
+import { NON_MEMBER } from "../../vocabulary/raft.ts";
 import { briefingOf } from "./briefing.ts";
 import type { Guard, OpenRun } from "./run.ts";
 

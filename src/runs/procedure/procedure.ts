@@ -1,6 +1,6 @@
-import { appliesTo, type ClusterSetup, type SetupTrait } from "../../lib/cluster-setup.ts";
+import { appliesTo, type ClusterSetup, type SetupTrait } from "../../vocabulary/cluster-setup.ts";
 import { shellWord } from "../../lib/shell-word.ts";
-import { needsKeyHolders, PACKAGES, type Site } from "../../lib/site.ts";
+import { needsKeyHolders, PACKAGES, type Site } from "../../vocabulary/site.ts";
 import { marksOf, RECOVERY } from "../../runbook/assembly/marks.ts";
 import type { Outline, OutlineLine } from "../../runbook/assembly/outline.ts";
 import type { Chain } from "../../runbook/expression/describe-expression.ts";

@@ -1,6 +1,6 @@
 import type { RecordedCharge } from "../../diagnosis/advice/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { byReach } from "../../lib/procedure.ts";
+import { byReach } from "../../vocabulary/procedure.ts";
 import { chargeDeclarationOf } from "../../runbook/in-charge.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import { childPath, firstStepOfPhase, ownSteps, plainPath, stepAtPath } from "../../runbook/steps.ts";

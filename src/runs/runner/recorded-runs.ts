@@ -1,6 +1,6 @@
 import type { RecordedCall, RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
+import { NEXT_STEP_CHECK } from "../../vocabulary/manual-remedy.ts";
 import { chargeDeclarationOf, RELEASED_UPGRADE_CHECK } from "../../runbook/in-charge.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { RunEvent } from "../engine/events.ts";

@@ -1,7 +1,7 @@
 import type { RecordedRun, Sighting } from "../../diagnosis/advice/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
-import { ALL_PROBLEMS, STALE_NODES_CHECK } from "../../lib/manual-remedy.ts";
-import { SEALING_ACTIONS } from "../../lib/procedure.ts";
+import { ALL_PROBLEMS, STALE_NODES_CHECK } from "../../vocabulary/manual-remedy.ts";
+import { SEALING_ACTIONS } from "../../vocabulary/procedure.ts";
 import type { RunEvent } from "../engine/events.ts";
 
 type Event<T extends RunEvent["type"]> = Extract<RunEvent, { type: T }>;

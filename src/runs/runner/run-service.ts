@@ -3,7 +3,7 @@ import { toFailure } from "../../lib/failure.ts";
 import { createKeyedMutex } from "../../lib/keyed-mutex.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { suggestion } from "../../lib/nearest.ts";
-import { siteOf, type Site } from "../../lib/site.ts";
+import { siteOf, type Site } from "../../vocabulary/site.ts";
 import type { LockHold, TimedLock } from "../../lib/timed-lock.ts";
 import { NOBODY, type Role } from "../../people/access/person.ts";
 import { whyMissing, type RunbookFiles } from "../../runbook/broken-runbook.ts";

@@ -1,5 +1,5 @@
 import type { Json } from "../../lib/json.ts";
-import { NEXT_STEP_CHECK } from "../../lib/manual-remedy.ts";
+import { NEXT_STEP_CHECK } from "../../vocabulary/manual-remedy.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import { scopeAt } from "../engine/blocks.ts";
 import { guardOf } from "../engine/guard.ts";

@@ -1,5 +1,5 @@
 /* A run stores the texts in which its runbook has filled in what checks read from logs, so a reader gets them masked. */
-import { readFixes } from "../../lib/client-fixes.ts";
+import { readFixes } from "../../vocabulary/client-fixes.ts";
 import { isRecord } from "../../lib/json.ts";
 import { ASIDE_KEYS, stepAtPath } from "../../runbook/steps.ts";
 import type { Values } from "../engine/run.ts";

@@ -1,6 +1,6 @@
 import type { ClusterStatusView, ProblemView } from "../../diagnosis/views/status-view.ts";
 import type { Json } from "../../lib/json.ts";
-import { RECOVERY_RUNBOOK } from "../../lib/recovery-runbook.ts";
+import { RECOVERY_RUNBOOK } from "../../vocabulary/recovery-runbook.ts";
 import { offersOf, SELF, type Annotations } from "../../runbook/annotations.ts";
 import type { Input } from "../../runbook/input-schema.ts";
 import { defaultText, readInputText } from "../../runbook/input-value.ts";

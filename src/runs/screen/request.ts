@@ -1,4 +1,4 @@
-import { losesData } from "../../lib/remedy.ts";
+import { losesData } from "../../vocabulary/remedy.ts";
 import { marksOf } from "../../runbook/assembly/marks.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { formatWritten, type FormattedText } from "../../runbook/formatting.ts";

@@ -3,7 +3,7 @@ import type { LogQuote } from "../../diagnosis/logs/log-quote.ts";
 import type { ClusterStatusView, ProblemView } from "../../diagnosis/views/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
-import { quotesAbove } from "../../lib/select-quotes.ts";
+import { quotesAbove } from "../../vocabulary/select-quotes.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { OpenRun, StepRecord } from "../engine/run.ts";
 import { logTopicsOf, quotesFor } from "./own-quotes.ts";

@@ -1,7 +1,7 @@
 import type { Budget, Change, Pod, SelfHealerState, Workload, WorkloadSettings } from "../../kubernetes/workload.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError } from "../../lib/failure.ts";
-import { PERMISSIONS, SELF_HEALER_RESOURCES, type Grant, type SelfHealer } from "../../lib/kubernetes-role.ts";
+import { PERMISSIONS, SELF_HEALER_RESOURCES, type Grant, type SelfHealer } from "../../vocabulary/kubernetes-role.ts";
 import {
   claimsOf,
   makeObject,

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Timestamp } from "../../lib/clock.ts";
-import type { Capability } from "../../lib/vault-policy.ts";
+import type { Capability } from "../../vocabulary/vault-policy.ts";
 import type { ClusterSettings, SimulatedClusterState, NodeState } from "./state.ts";
 import type { TokenAccess } from "./token-access.ts";
 

@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from "node:crypto";
 import type { Timestamp } from "../../lib/clock.ts";
-import type { Capability, PolicyRule } from "../../lib/vault-policy.ts";
+import type { Capability, PolicyRule } from "../../vocabulary/vault-policy.ts";
 
 /** The part of Vault's `default` policy that this server needs. */
 const DEFAULT_POLICY: readonly PolicyRule[] = [

@@ -2,7 +2,7 @@ import { writeAuthor } from "../../alerting/records/silences.ts";
 import { findExisting, type Scope } from "../../alerting/records/silence-scope.ts";
 import type { MatcherPredicate, Silence } from "../../alerting/silence.ts";
 import { toFailure } from "../../lib/failure.ts";
-import { silenceStart } from "../../lib/silence-start.ts";
+import { silenceStart } from "../../vocabulary/silence-start.ts";
 import { claimDelivery } from "../admission.ts";
 import type { Bot } from "../bot.ts";
 import { escape, time } from "../render/mrkdwn.ts";

@@ -1,5 +1,5 @@
 import type { BackupFacts } from "../../diagnosis/views/backup-view.ts";
-import { describeJob } from "../../lib/backups.ts";
+import { describeJob } from "../../vocabulary/backups.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { context, textContent, type Content } from "../render/content.ts";

@@ -1,8 +1,8 @@
-import { isUp } from "../../lib/node-up.ts";
+import { isUp } from "../../vocabulary/node-up.ts";
 import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/views/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { clientQuotes, quotesAbove } from "../../lib/select-quotes.ts";
+import { clientQuotes, quotesAbove } from "../../vocabulary/select-quotes.ts";
 import type { Bot } from "../bot.ts";
 import { fixFor, nextFix, type Fix } from "../current-fixes.ts";
 import { changesButton, CLIENTS_RUNBOOK, hasChanges } from "../render/changes.ts";

@@ -1,4 +1,4 @@
-import { briefQuotes, quotesAbove } from "../../lib/select-quotes.ts";
+import { briefQuotes, quotesAbove } from "../../vocabulary/select-quotes.ts";
 import { covers } from "../../people/access/person.ts";
 import { nextFix } from "../current-fixes.ts";
 import { clusterState, firingLines, nextActionText, problemLine, noticeLines } from "../render/cluster-status.ts";

@@ -1,6 +1,6 @@
 import { valuesOf } from "../../alerting/records/read-alerts.ts";
 import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
-import { isAuditEventAlert } from "../../lib/audit-events.ts";
+import { isAuditEventAlert } from "../../vocabulary/audit-events.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { AlertGroup } from "../../runs/runner/ports.ts";
 import type { Insight } from "../insight.ts";

@@ -4,7 +4,7 @@ import { FailureError } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { timeoutSignal } from "../../lib/running-time.ts";
 import type { Secret } from "../../lib/secret.ts";
-import { DEFAULT_COMMAND } from "../../lib/slash-command.ts";
+import { DEFAULT_COMMAND } from "../../vocabulary/slash-command.ts";
 import type { Block, Content } from "../render/content.ts";
 import { fitHome, fitMessage, fitView, MAX } from "../render/limits.ts";
 import { clean, cut } from "../render/mrkdwn.ts";

@@ -1,7 +1,7 @@
 import { alertText, isInfo, valuesOf } from "../../alerting/records/read-alerts.ts";
 import { silenceStatusOf, type SilenceStatus } from "../../alerting/records/silences.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { quotesAbove } from "../../lib/select-quotes.ts";
+import { quotesAbove } from "../../vocabulary/select-quotes.ts";
 import type { AlertFact, AlertOccurrence } from "../../runs/runner/ports.ts";
 import { ACTIONS, KEYS } from "../ids.ts";
 import { openButtons } from "./alert-buttons.ts";

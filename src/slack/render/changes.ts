@@ -1,5 +1,5 @@
 import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
-import { limitChanges, searchChanges } from "../../lib/search-changes.ts";
+import { limitChanges, searchChanges } from "../../vocabulary/search-changes.ts";
 import { ACTIONS } from "../ids.ts";
 import { buttons, context, section, type Block } from "./content.ts";
 import { bold, line, link, time } from "./mrkdwn.ts";

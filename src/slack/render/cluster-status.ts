@@ -1,6 +1,6 @@
-import { noticeOf } from "../../lib/cluster-notice.ts";
+import { noticeOf } from "../../vocabulary/cluster-notice.ts";
 import type { NextAction } from "../../diagnosis/advice/next-action.ts";
-import { isUp } from "../../lib/node-up.ts";
+import { isUp } from "../../vocabulary/node-up.ts";
 import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/views/status-view.ts";
 import { bold, code, codeBlock, line, link } from "./mrkdwn.ts";
 import { pageOf } from "./run-status.ts";

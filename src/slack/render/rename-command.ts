@@ -1,5 +1,5 @@
 /* Messages, runbooks and alert rules write the slash command as inline code with its default name: `/vault status`. */
-import { DEFAULT_COMMAND } from "../../lib/slash-command.ts";
+import { DEFAULT_COMMAND } from "../../vocabulary/slash-command.ts";
 
 /** Invisible, and removed by `clean` before anything is sent. */
 const VERBATIM = "\u2060";

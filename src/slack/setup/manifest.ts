@@ -1,4 +1,4 @@
-import { DEFAULT_COMMAND } from "../../lib/slash-command.ts";
+import { DEFAULT_COMMAND } from "../../vocabulary/slash-command.ts";
 import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import { EVENTS, scopesFor, type SlackRequirements } from "./needs.ts";
 

@@ -1,6 +1,11 @@
 import type { V1Pod, Watch } from "@kubernetes/client-node";
 import type { FailureError } from "../../lib/failure.ts";
-import { kubernetesFailure, kubernetesStatusOf, openKubernetes, type KubernetesLogin } from "../../lib/kubernetes.ts";
+import {
+  kubernetesFailure,
+  kubernetesStatusOf,
+  openKubernetes,
+  type KubernetesLogin,
+} from "../../kubernetes/client.ts";
 import type { PodApi, PodChange, WatchEnd, WatchListener } from "./kubernetes.ts";
 import type { Pod } from "./pod-roster.ts";
 

@@ -1,6 +1,6 @@
 import { wait } from "../../lib/clock.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
-import { DEFAULT_POD_SELECTOR } from "../../lib/pod-selector.ts";
+import { DEFAULT_POD_SELECTOR } from "../../vocabulary/pod-selector.ts";
 import {
   jitteredBackoffMs,
   createNodeCache,

@@ -1,5 +1,5 @@
 import type { V1NetworkPolicy, V1Pod } from "@kubernetes/client-node";
-import { kubernetesFailure, openKubernetes, type KubernetesLogin } from "../../lib/kubernetes.ts";
+import { kubernetesFailure, openKubernetes, type KubernetesLogin } from "../../kubernetes/client.ts";
 import { statefulSetOf } from "./kubernetes-api.ts";
 
 /** The pods that are nodes, and every NetworkPolicy of their namespace. */

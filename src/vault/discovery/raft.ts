@@ -1,5 +1,5 @@
 import { FailureError } from "../../lib/failure.ts";
-import { matchRaftMembers, type ConfiguredNode } from "../../lib/raft.ts";
+import { matchRaftMembers, type ConfiguredNode } from "../../vocabulary/raft.ts";
 import type { CallOptions } from "../call.ts";
 import type { VaultCluster } from "../cluster.ts";
 import type { RaftServer } from "../endpoints/raft.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { trimSlashes } from "../../lib/slashes.ts";
 import type { Canary } from "../../config/sections/backup/restore-drill.ts";
-import { mergePolicy, type PolicyRule } from "../../lib/vault-policy.ts";
+import { mergePolicy, type PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { enveloped, escapePath, type Endpoint } from "../endpoint.ts";
 
 /* What a restore drill reads of a cluster and of its copy, besides mounts and audit devices. */

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
-import type { SecretPrefix } from "../../lib/secret-prefix.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { SecretPrefix } from "../../vocabulary/secret-prefix.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { enveloped, escapePath, type Endpoint } from "../endpoint.ts";
 
 /* The metadata of KV version 2. ON VERSION 1 THESE PATHS ARE SECRETS, so read `mountTypes` first. */

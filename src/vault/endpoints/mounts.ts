@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { withChildNamespaces } from "../../lib/vault-policy.ts";
+import { withChildNamespaces } from "../../vocabulary/vault-policy.ts";
 import type { CallOptions } from "../call.ts";
 import { enveloped, escapePath, READ_INTERVALS, type Endpoint } from "../endpoint.ts";
 import type { VaultNode } from "../node.ts";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { FailureError, statusCodeOf } from "../../lib/failure.ts";
 import { trimSlashes } from "../../lib/slashes.ts";
-import { withChildNamespaces, type PolicyRule } from "../../lib/vault-policy.ts";
+import { withChildNamespaces, type PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { CallOptions } from "../call.ts";
 import { enveloped, escapePath, READ_INTERVALS, type Endpoint } from "../endpoint.ts";
 import { forwardedCall, type SysHealth } from "./health.ts";

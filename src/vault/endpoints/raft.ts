@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { redactServerMessage } from "../../lib/redact-server-text.ts";
+import { redactServerMessage } from "../../redaction/redact-server-text.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { CallOptions, VaultStream, VaultTransport } from "../call.ts";
 import {
   camel,

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
-import type { PolicyRule } from "../../lib/vault-policy.ts";
+import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { parseResponse, type CallOptions, type VaultTransport } from "../call.ts";
 import { enveloped, parseGoTime, READ_INTERVALS, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
 import { isAdministrative, isRootOnly, namespacePath } from "./namespaces.ts";

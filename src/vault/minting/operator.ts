@@ -4,7 +4,7 @@ import { FailureError, toFailure } from "../../lib/failure.ts";
 import { silentLogger, type LogFacts, type Logger } from "../../lib/logger.ts";
 import { timeoutSignal } from "../../lib/running-time.ts";
 import type { Secret } from "../../lib/secret.ts";
-import { mintedPolicyName } from "../../lib/vault-policy.ts";
+import { mintedPolicyName } from "../../vocabulary/vault-policy.ts";
 import type { CallOptions, VaultTransport } from "../call.ts";
 import type { Operator, OperatorCall, OperatorEnd, OperatorSession, VaultCluster } from "../cluster.ts";
 import type { LoginDependencies, TokenConfig } from "../cluster-tokens.ts";

@@ -1,8 +1,8 @@
 import { wait, type Timers } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
-import { newProbeMark, type ProbeMark } from "../../lib/probe-mark.ts";
+import { newProbeMark, type ProbeMark } from "../../vocabulary/probe-mark.ts";
 import type { Secret } from "../../lib/secret.ts";
-import { renderPolicyRule, type PolicyRule } from "../../lib/vault-policy.ts";
+import { renderPolicyRule, type PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { CallOptions, VaultTransport } from "../call.ts";
 import { readSysHealth } from "../endpoints/health.ts";
 

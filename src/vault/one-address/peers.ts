@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { toFailure } from "../../lib/failure.ts";
-import { hostAndPort } from "../../lib/raft.ts";
+import { hostAndPort } from "../../vocabulary/raft.ts";
 import type { CallOptions } from "../call.ts";
 import { sysHaStatus } from "../endpoints/health.ts";
 import type { HaNode } from "../endpoints/health.ts";

@@ -1,4 +1,4 @@
-import { hostAndPort } from "../../lib/raft.ts";
+import { hostAndPort } from "../../vocabulary/raft.ts";
 import type { CallOptions } from "../call.ts";
 import type { SysHealth, SysLeader } from "../endpoints/health.ts";
 import type { VaultNode } from "../node.ts";

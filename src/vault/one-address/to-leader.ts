@@ -1,5 +1,5 @@
 import { FailureError, statusCodeOf } from "../../lib/failure.ts";
-import { outOfReach } from "../../lib/out-of-reach.ts";
+import { outOfReach } from "../../vocabulary/out-of-reach.ts";
 import { timeoutSignal } from "../../lib/running-time.ts";
 import type { CallOptions, VaultRequest, VaultStream, VaultTransport } from "../call.ts";
 import { readSysHealth } from "../endpoints/health.ts";

@@ -1,6 +1,6 @@
 import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
-import { limitChanges, searchChanges } from "../../lib/search-changes.ts";
+import { limitChanges, searchChanges } from "../../vocabulary/search-changes.ts";
 import { clockTag, inline } from "./text.ts";
 import { whyForm } from "./why-page.ts";
 

@@ -1,12 +1,12 @@
-import { RECOVERY_RUNBOOKS } from "../../lib/recovery-runbook.ts";
-import { briefQuotes, quotesAbove } from "../../lib/select-quotes.ts";
+import { RECOVERY_RUNBOOKS } from "../../vocabulary/recovery-runbook.ts";
+import { briefQuotes, quotesAbove } from "../../vocabulary/select-quotes.ts";
 import { isGapInSeal, SEALED_ON_PURPOSE } from "../../diagnosis/evaluation/intentional-seal.ts";
 import { replacesRunbook } from "../../diagnosis/views/charge-view.ts";
 import type { NextAction } from "../../diagnosis/advice/next-action.ts";
 import { actionFor, leadProblem, type ClusterStatusView, type ProblemView } from "../../diagnosis/views/status-view.ts";
-import { noticeOf } from "../../lib/cluster-notice.ts";
+import { noticeOf } from "../../vocabulary/cluster-notice.ts";
 import { html, type Html } from "../../lib/html.ts";
-import { FORBIDDABLE_REMEDIES, keepsData, type ForbiddableRemedy } from "../../lib/remedy.ts";
+import { FORBIDDABLE_REMEDIES, keepsData, type ForbiddableRemedy } from "../../vocabulary/remedy.ts";
 import { actionButton, actionText, stateChip, visibleView, type ClusterPanelData } from "./cluster-panel.ts";
 import { worstFirst } from "./condition.ts";
 import { logQuotes } from "./log-quotes.ts";

@@ -1,5 +1,5 @@
-import { noticeOf } from "../../lib/cluster-notice.ts";
-import { isUp } from "../../lib/node-up.ts";
+import { noticeOf } from "../../vocabulary/cluster-notice.ts";
+import { isUp } from "../../vocabulary/node-up.ts";
 import {
   leadProblem,
   type ClusterStatusView,

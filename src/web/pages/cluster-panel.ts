@@ -1,6 +1,6 @@
-import { noticeOf } from "../../lib/cluster-notice.ts";
+import { noticeOf } from "../../vocabulary/cluster-notice.ts";
 import { adviceAction, type NextAction } from "../../diagnosis/advice/next-action.ts";
-import { isUp } from "../../lib/node-up.ts";
+import { isUp } from "../../vocabulary/node-up.ts";
 import {
   leadProblem,
   type ClusterStatusView,
@@ -8,7 +8,7 @@ import {
   type ProblemView,
 } from "../../diagnosis/views/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
-import { quotesAbove } from "../../lib/select-quotes.ts";
+import { quotesAbove } from "../../vocabulary/select-quotes.ts";
 import type { Measures } from "../sources.ts";
 import { auditTools } from "./changes-page.ts";
 import { conditionChip } from "./condition.ts";

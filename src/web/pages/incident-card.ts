@@ -1,7 +1,7 @@
 import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import type { Incident } from "../../incidents/incident.ts";
 import { html, type Html } from "../../lib/html.ts";
-import { quotesAbove } from "../../lib/select-quotes.ts";
+import { quotesAbove } from "../../vocabulary/select-quotes.ts";
 import { covers } from "../../people/access/person.ts";
 import { isOnRun } from "../../runs/engine/decide-join.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";

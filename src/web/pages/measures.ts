@@ -1,6 +1,6 @@
 import type { BackupFacts } from "../../diagnosis/views/backup-view.ts";
 import { VITAL_STEP_MS, type Vital } from "../../exporter/vitals.ts";
-import { describeJob } from "../../lib/backups.ts";
+import { describeJob } from "../../vocabulary/backups.ts";
 import { scaleOf, formatScaled } from "../../lib/chart.ts";
 import type { TimedChart } from "../../lib/chart/fit-chart.ts";
 import type { Timestamp } from "../../lib/clock.ts";

@@ -2,7 +2,7 @@ import type { FiringAlert } from "../../alerting/firing-alerts.ts";
 import type { Incident } from "../../incidents/incident.ts";
 import { formatFinding, type SkippedConfigPart } from "../../lib/finding.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
-import type { RefusedReload } from "../../lib/refused-reload.ts";
+import type { RefusedReload } from "../../vocabulary/refused-reload.ts";
 import { shortList } from "../../lib/short-list.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { clusterCard, clusterRows, type ListedCluster } from "./cluster-list.ts";

@@ -1,4 +1,4 @@
-import { isUp } from "../../lib/node-up.ts";
+import { isUp } from "../../vocabulary/node-up.ts";
 import type { ClusterStatusView, NodeStatusView } from "../../diagnosis/views/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { currentNodes } from "../../runs/screen/current-nodes.ts";

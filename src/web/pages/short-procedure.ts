@@ -1,6 +1,6 @@
-import { appliesTo, tailor, type ClusterSetup } from "../../lib/cluster-setup.ts";
+import { appliesTo, tailor, type ClusterSetup } from "../../vocabulary/cluster-setup.ts";
 import { html, type Html } from "../../lib/html.ts";
-import { REMEDIES, type ForbiddableRemedy } from "../../lib/remedy.ts";
+import { REMEDIES, type ForbiddableRemedy } from "../../vocabulary/remedy.ts";
 import { isExplicit } from "../../runbook/assembly/marks.ts";
 import { cleanText, formatWritten } from "../../runbook/formatting.ts";
 import type { Step } from "../../runbook/schema.ts";

@@ -5,7 +5,7 @@ import type { ActionContext, Values } from "../../../src/actions/action.ts";
 import { actions, checks } from "../../../src/actions/registry.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { renderPolicy } from "../../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../../src/vocabulary/vault-policy.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { runLine } from "../../system/acceptance/quick-start-shell.ts";
 import { startRealFixture, type RealFixture } from "../../kubernetes/real-fixture.ts";

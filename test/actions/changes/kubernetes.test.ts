@@ -4,7 +4,7 @@ import { actions, checks } from "../../../src/actions/registry.ts";
 import { diagnosisServices } from "../../../src/app/diagnose.ts";
 import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
-import { grantsFor, PERMISSIONS } from "../../../src/lib/kubernetes-role.ts";
+import { grantsFor, PERMISSIONS } from "../../../src/vocabulary/kubernetes-role.ts";
 import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
 import { switched } from "../../../src/sandbox/kubernetes/simulated-workload.ts";
 import { exampleOf } from "../../support/contracts/action-examples.ts";

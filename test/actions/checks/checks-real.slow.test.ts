@@ -5,7 +5,7 @@ import { checks, type Registered } from "../../../src/actions/registry.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { renderPolicy, type PolicyRule } from "../../../src/lib/vault-policy.ts";
+import { renderPolicy, type PolicyRule } from "../../../src/vocabulary/vault-policy.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { createConnectPort } from "../../../src/web/server/probes.ts";

@@ -5,7 +5,7 @@ import { Client } from "pg";
 import { z } from "zod";
 import type { MintingSetup } from "../../../src/cli/subcommands/policy.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
-import { renderPolicy } from "../../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../../src/vocabulary/vault-policy.ts";
 import { call } from "../../cli/captured-io.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { startPostgresql, type RunningPostgresql } from "../../support/postgresql.ts";

@@ -3,7 +3,7 @@ import type { ActionContext, Precondition } from "../../../src/actions/action.ts
 import { PERMITTED_POLICY, readPermittedPrecondition } from "../../../src/actions/shared/preconditions.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { renderPolicy } from "../../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../../src/vocabulary/vault-policy.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import type { Operator, VaultCluster } from "../../../src/vault/cluster.ts";
 import { createVaultCluster, type ClusterAddress } from "../../../src/vault/create-cluster.ts";

@@ -11,7 +11,7 @@ import { stringify } from "yaml";
 import type { DrillResult } from "../../../src/backup/drill/result.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { renderPolicy } from "../../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../../src/vocabulary/vault-policy.ts";
 import { restoreDrillPolicy } from "../../../src/vault/endpoints/inventory.ts";
 import { startAuditCollector } from "../../support/audit-collector.ts";
 import { AZURITE_ACCOUNT, AZURITE_KEY, startAzurite } from "../../support/azurite.ts";

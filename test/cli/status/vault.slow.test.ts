@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import type { StatusReport } from "../../../src/diagnosis/reports/status-report.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
-import { renderPolicyRule } from "../../../src/lib/vault-policy.ts";
+import { renderPolicyRule } from "../../../src/vocabulary/vault-policy.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 import { STATUS_POLICY } from "../../support/status-policy.ts";

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import type { ReportRow } from "../../../src/cli/subcommands/doctor.ts";
 import { DIAGNOSIS_POLICY } from "../../../src/diagnosis/diagnosis.ts";
-import type { PolicyRule } from "../../../src/lib/vault-policy.ts";
+import type { PolicyRule } from "../../../src/vocabulary/vault-policy.ts";
 import type { SimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { wholeSnapshot } from "../../backup/make-snapshot.ts";
 import { json, startRawServer } from "../../vault/raw-server.ts";

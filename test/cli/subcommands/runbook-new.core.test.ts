@@ -8,7 +8,7 @@ import { actions } from "../../../src/actions/registry.ts";
 import { main } from "../../../src/cli/main.ts";
 import { draftOf } from "../../../src/cli/runbook/draft.ts";
 import { STARTERS } from "../../../src/cli/runbook/starters.ts";
-import { gateDemand } from "../../../src/lib/danger.ts";
+import { gateDemand } from "../../../src/vocabulary/danger.ts";
 import { splitTemplate } from "../../../src/runbook/expression/split-template.ts";
 import { call, captureIo } from "../captured-io.ts";
 

@@ -3,7 +3,7 @@ import { renderStatus } from "../../../src/cli/subcommands/status.ts";
 import type { Evaluation } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import type { Operations } from "../../../src/diagnosis/facts/operations.ts";
 import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
-import { siteOf, withOperator, type Site } from "../../../src/lib/site.ts";
+import { siteOf, withOperator, type Site } from "../../../src/vocabulary/site.ts";
 import { clusterBrief } from "../../../src/web/pages/cluster-brief.ts";
 import { certificate, evaluateSketch, member, NOW, type Sketch } from "../cluster-state.ts";
 import { card, pages, surfaces, where } from "../surfaces.ts";

@@ -4,8 +4,8 @@ import { evaluateCluster } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import type { Problem } from "../../../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
-import { tailor } from "../../../src/lib/cluster-setup.ts";
-import { siteOf } from "../../../src/lib/site.ts";
+import { tailor } from "../../../src/vocabulary/cluster-setup.ts";
+import { siteOf } from "../../../src/vocabulary/site.ts";
 import { buildClusterState, member, type NodeSketch } from "../cluster-state.ts";
 
 /** For each trait of a cluster, the words that must never appear in its advice. */

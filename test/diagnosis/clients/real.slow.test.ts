@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
-import { renderPolicy } from "../../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../../src/vocabulary/vault-policy.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { pkiPolicy } from "../../../src/vault/endpoints/pki.ts";

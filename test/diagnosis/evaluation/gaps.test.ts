@@ -4,7 +4,7 @@ import { evaluateCluster, type Evaluation } from "../../../src/diagnosis/evaluat
 import { nonMember } from "../../../src/diagnosis/problems/non-member.ts";
 import { voteWithoutNode } from "../../../src/diagnosis/problems/vote-without-node.ts";
 import { toFailure, type Failure } from "../../../src/lib/failure.ts";
-import { outOfReach } from "../../../src/lib/out-of-reach.ts";
+import { outOfReach } from "../../../src/vocabulary/out-of-reach.ts";
 import { findActiveNode } from "../../../src/vault/active-node.ts";
 import { buildClusterState } from "../cluster-state.ts";
 

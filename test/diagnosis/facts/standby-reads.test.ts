@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/facts/fact.ts";
 import type { Facts } from "../../../src/diagnosis/facts/index.ts";
 import { standbyReads } from "../../../src/diagnosis/facts/standby-reads.ts";
-import { isUp } from "../../../src/lib/node-up.ts";
+import { isUp } from "../../../src/vocabulary/node-up.ts";
 import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import { fakeClusterOf, fakeNode } from "../../vault/fake-node.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { objectToInstruction } from "../../../src/diagnosis/guards/instructions.ts";
 import { evaluateCluster } from "../../../src/diagnosis/evaluation/evaluate.ts";
-import { keepsData } from "../../../src/lib/remedy.ts";
+import { keepsData } from "../../../src/vocabulary/remedy.ts";
 import { fill } from "../../../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createStoredMemory, readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { HARDENING_POLICY } from "../../../src/diagnosis/hardening/read.ts";
-import { renderPolicy } from "../../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../../src/vocabulary/vault-policy.ts";
 import { call } from "../../cli/captured-io.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeOnBoth } from "../../support/real.ts";

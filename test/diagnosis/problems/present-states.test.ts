@@ -6,7 +6,7 @@ import { createReads } from "../../../src/exporter/cluster-reads.ts";
 import { createCollectors } from "../../../src/exporter/registry.ts";
 import { collect } from "../../../src/exporter/scrape.ts";
 import type { KeyReport } from "../../../src/kms/report.ts";
-import { DAY_MS } from "../../../src/lib/alert-thresholds.ts";
+import { DAY_MS } from "../../../src/vocabulary/alert-thresholds.ts";
 import { fakeCluster } from "../../exporter/cluster-fixture.ts";
 import { evaluateSketch, NOW, buildClusterState } from "../cluster-state.ts";
 

@@ -3,7 +3,7 @@ import { createDiagnosis, createDiagnosisMemory, DIAGNOSIS_POLICY } from "../../
 import { sealedNamespace } from "../../../src/diagnosis/problems/sealed-namespace.ts";
 import { unknownLines } from "../../../src/diagnosis/views/status-view.ts";
 import { createReads } from "../../../src/exporter/cluster-reads.ts";
-import { isRequired } from "../../../src/lib/vault-policy.ts";
+import { isRequired } from "../../../src/vocabulary/vault-policy.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 

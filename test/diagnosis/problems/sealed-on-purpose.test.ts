@@ -5,7 +5,7 @@ import { operations } from "../../../src/diagnosis/facts/operations.ts";
 import type { Evaluation } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import type { RecordedRun } from "../../../src/diagnosis/advice/recorded-run.ts";
 import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
-import type { Procedure } from "../../../src/lib/procedure.ts";
+import type { Procedure } from "../../../src/vocabulary/procedure.ts";
 import { clusterPanel } from "../../../src/web/pages/cluster-panel.ts";
 import { evaluateSketch, NOW, buildClusterState, type Sketch } from "../cluster-state.ts";
 

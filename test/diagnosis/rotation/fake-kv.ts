@@ -3,7 +3,7 @@ import type { Dated, FactReads } from "../../../src/diagnosis/facts/fact.ts";
 import { secretAges } from "../../../src/diagnosis/facts/secret-ages.ts";
 import type { Records } from "../../../src/diagnosis/observation/reads.ts";
 import type { PrefixSummary } from "../../../src/diagnosis/rotation/summary.ts";
-import { resolveSecretPrefix, type SecretPrefix } from "../../../src/lib/secret-prefix.ts";
+import { resolveSecretPrefix, type SecretPrefix } from "../../../src/vocabulary/secret-prefix.ts";
 import type { Endpoint } from "../../../src/vault/endpoint.ts";
 import { createRequestBudget } from "../../../src/vault/request-budget.ts";
 import { DAY, failure } from "../clients/fake-vault.ts";

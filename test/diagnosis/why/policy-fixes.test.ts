@@ -3,7 +3,7 @@ import { describe, expect, it } from "@jest/globals";
 import { evaluateRequest } from "../../../src/diagnosis/policies/evaluate-request.ts";
 import { parsePolicy } from "../../../src/diagnosis/policies/parse-policy.ts";
 import { rulesOf } from "../../../src/diagnosis/policies/rules.ts";
-import { renderPolicyRule } from "../../../src/lib/vault-policy.ts";
+import { renderPolicyRule } from "../../../src/vocabulary/vault-policy.ts";
 import { createDice, type Dice } from "../../support/dice.ts";
 import { call, createTraffic, denied, hashed, tokenOf, type Call } from "../audit/audit-traffic.ts";
 import { ask, policiesOf } from "./ask.ts";

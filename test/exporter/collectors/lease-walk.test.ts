@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { createLeaseWalkCollector } from "../../../src/exporter/collectors/lease-walk.ts";
-import { mergePolicy } from "../../../src/lib/vault-policy.ts";
+import { mergePolicy } from "../../../src/vocabulary/vault-policy.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import { isUsedByFakes } from "../../support/contracts/evaluate-policy.ts";
 import { createManualTime } from "../../runs/runner/manual-time.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { ServerCommands } from "../../../src/config/sections/site.ts";
-import { fillCommand } from "../../../src/lib/site.ts";
+import { fillCommand } from "../../../src/vocabulary/site.ts";
 import { RUNBOOKS } from "../../support/results/subjects.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
 import { differences, own } from "./folder.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { nodeCommand } from "../../../src/lib/node-command.ts";
+import { nodeCommand } from "../../../src/vocabulary/node-command.ts";
 import { commandContextIn } from "../../../src/runs/engine/command-context.ts";
 import type { OpenRun, Values } from "../../../src/runs/engine/run.ts";
 

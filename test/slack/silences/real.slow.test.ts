@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { DEFAULT_COMMAND } from "../../../src/lib/slash-command.ts";
+import { DEFAULT_COMMAND } from "../../../src/vocabulary/slash-command.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { describeWith } from "../../support/real.ts";
 import { PEOPLE, type PersonName } from "../../support/slack-people.ts";

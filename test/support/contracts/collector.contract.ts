@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Collector, Family, CollectorOutcome } from "../../../src/exporter/collector.ts";
 import { collect } from "../../../src/exporter/scrape.ts";
-import { mergePolicy } from "../../../src/lib/vault-policy.ts";
+import { mergePolicy } from "../../../src/vocabulary/vault-policy.ts";
 import { fakeCluster, type FakeCluster, type FakeNode, type FakeState } from "../../exporter/cluster-fixture.ts";
 import { clock } from "../../exporter/scrape.ts";
 import { isOnSuspicion, isUsedByFakes } from "./evaluate-policy.ts";

@@ -2,7 +2,7 @@ import { DIAGNOSIS_POLICY } from "../../../src/diagnosis/diagnosis.ts";
 import { outcomes } from "../../../src/diagnosis/facts/outcomes.ts";
 import { findDecidingRules } from "../../../src/diagnosis/policies/match-rules.ts";
 import { possibleReleases } from "../../../src/diagnosis/policies/releases.ts";
-import { mergePolicy, type PolicyRule } from "../../../src/lib/vault-policy.ts";
+import { mergePolicy, type PolicyRule } from "../../../src/vocabulary/vault-policy.ts";
 
 /**
  * `uncovered` lists the calls that a policy does not permit. `unused` lists the rules, or parts of rules, that no call

@@ -7,7 +7,7 @@ import { leasePrefix } from "../../../src/actions/checks/lease-prefix.ts";
 import { leases } from "../../../src/actions/checks/leases.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { mergePolicy, type PolicyRule } from "../../../src/lib/vault-policy.ts";
+import { mergePolicy, type PolicyRule } from "../../../src/vocabulary/vault-policy.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { rateLimitQuotas } from "../../../src/vault/endpoints/quotas.ts";
 import { sysAudit } from "../../../src/vault/endpoints/audit.ts";

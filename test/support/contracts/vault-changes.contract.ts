@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { readSnapshot } from "../../../src/backup/read-snapshot.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import type { PolicyRule } from "../../../src/lib/vault-policy.ts";
+import type { PolicyRule } from "../../../src/vocabulary/vault-policy.ts";
 import { auditDeviceRemoval, declaredAuditDevices, sysAudit } from "../../../src/vault/endpoints/audit.ts";
 import { leaderStepDown } from "../../../src/vault/endpoints/health.ts";
 import { keyringRotation, sysKeyStatus } from "../../../src/vault/endpoints/keys.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { z } from "zod";
-import type { PolicyRule } from "../../../src/lib/vault-policy.ts";
+import type { PolicyRule } from "../../../src/vocabulary/vault-policy.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import type { Endpoint } from "../../../src/vault/endpoint.ts";
 import { auditHash, sysAudit } from "../../../src/vault/endpoints/audit.ts";

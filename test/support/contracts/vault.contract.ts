@@ -3,7 +3,7 @@ import type { Agent, Dispatcher } from "undici";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { createReloadingTls } from "../../../src/lib/files/tls-files.ts";
 import { Secret } from "../../../src/lib/secret.ts";
-import type { PolicyRule } from "../../../src/lib/vault-policy.ts";
+import type { PolicyRule } from "../../../src/vocabulary/vault-policy.ts";
 import { createDispatcher } from "../../../src/lib/wire/dispatcher.ts";
 import type { ClusterIdentity, IdentityMemory, VaultCluster } from "../../../src/vault/cluster.ts";
 import {

@@ -5,7 +5,7 @@ import type {
   V1PodDisruptionBudget,
   V1StatefulSet,
 } from "@kubernetes/client-node";
-import { kubernetesStatusOf } from "../../../src/lib/kubernetes.ts";
+import { kubernetesStatusOf } from "../../../src/kubernetes/client.ts";
 import type { KubernetesApi } from "../kubernetes-api.ts";
 
 /** An object as the API server gives it. Its times are text, whatever the client's types say. */

@@ -1,6 +1,6 @@
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import type { SelfHealer } from "../../../src/lib/kubernetes-role.ts";
+import type { SelfHealer } from "../../../src/vocabulary/kubernetes-role.ts";
 import { pathOf, type Release, type Snapshot } from "./objects.ts";
 import { defineResource, installSelfHealer, selfHealerPath } from "./self-healers.ts";
 

@@ -1,5 +1,5 @@
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { SELF_HEALER_RESOURCES, type SelfHealer } from "../../../src/lib/kubernetes-role.ts";
+import { SELF_HEALER_RESOURCES, type SelfHealer } from "../../../src/vocabulary/kubernetes-role.ts";
 import { ensureNamespace, pathOf, unless, type Release, type Snapshot } from "./objects.ts";
 
 type Spec = {

@@ -1,5 +1,5 @@
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import type { Grant } from "../../../src/lib/kubernetes-role.ts";
+import type { Grant } from "../../../src/vocabulary/kubernetes-role.ts";
 import type { KubernetesApi } from "../kubernetes-api.ts";
 import { ensureNamespace, pathOf, unless } from "./objects.ts";
 

@@ -14,7 +14,7 @@ import { createCollectors } from "../../../src/exporter/registry.ts";
 import { collect } from "../../../src/exporter/scrape.ts";
 import { toFailure } from "../../../src/lib/failure.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
-import type { PolicyRule } from "../../../src/lib/vault-policy.ts";
+import type { PolicyRule } from "../../../src/vocabulary/vault-policy.ts";
 import type { Step } from "../../../src/runbook/schema.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";

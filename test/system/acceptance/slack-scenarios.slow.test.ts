@@ -11,7 +11,7 @@ import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { GENERATED_ROOT_TOKEN } from "../../../src/sandbox/vault/root-token.ts";
 import { snapshotArchive } from "../../../src/sandbox/vault/routes/raft.ts";
 import { accessorOf } from "../../../src/sandbox/vault/token-access.ts";
-import { DEFAULT_COMMAND } from "../../../src/lib/slash-command.ts";
+import { DEFAULT_COMMAND } from "../../../src/vocabulary/slash-command.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { buttonLabels, longLabels } from "../../slack/button-labels.ts";
 import { answer, approve, begin as beginInSlack, confirmWork } from "../../support/slack-actions.ts";

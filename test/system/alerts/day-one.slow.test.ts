@@ -4,7 +4,7 @@ import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { createCollectors } from "../../../src/exporter/registry.ts";
 import { silentLogger, type Logger } from "../../../src/lib/logger.ts";
-import { mergePolicy, renderPolicy } from "../../../src/lib/vault-policy.ts";
+import { mergePolicy, renderPolicy } from "../../../src/vocabulary/vault-policy.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { serve } from "../../exporter/serve.ts";
 import { openBaoForTest } from "../../support/openbao.ts";

@@ -3,7 +3,7 @@ import { rulesOf, shippedRuleFiles } from "../../../src/alerting/rule-files.ts";
 import { openStore } from "../../../src/app/open-store.ts";
 import { isAlertOfProblem } from "../../../src/diagnosis/evaluation/firing.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
-import { AUDIT_EVENT_ALERTS, isAuditEventAlert } from "../../../src/lib/audit-events.ts";
+import { AUDIT_EVENT_ALERTS, isAuditEventAlert } from "../../../src/vocabulary/audit-events.ts";
 import { silentLogger as logger } from "../../../src/lib/logger.ts";
 import { call } from "../../cli/captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "../../cli/cluster-files.ts";

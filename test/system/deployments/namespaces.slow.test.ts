@@ -5,7 +5,7 @@ import { mintings, policyText } from "../../../src/cli/subcommands/policy.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { AUDIT_DEVICES } from "../../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { renderPolicy } from "../../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../../src/vocabulary/vault-policy.ts";
 import { answeredBy, approvedBy, runDrill, doneBy, skippedBy } from "../runbooks/drills/run-drill.ts";
 import { startDrill, type DrillOptions, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { makeLeasesAt } from "../runbooks/drills/lease-storm.ts";

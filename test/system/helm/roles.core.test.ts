@@ -7,7 +7,7 @@ import { actions, checks } from "../../../src/actions/registry.ts";
 import { loadRunbooks } from "../../../src/app/load-settings.ts";
 import { kubernetesGrants } from "../../../src/cli/kubernetes-policy.ts";
 import { Config } from "../../../src/config/schema.ts";
-import type { Grant } from "../../../src/lib/kubernetes-role.ts";
+import type { Grant } from "../../../src/vocabulary/kubernetes-role.ts";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";

@@ -5,7 +5,7 @@ import { openClusters } from "../../../src/app/clusters.ts";
 import { createTerminalDiagnosis } from "../../../src/app/diagnose.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
-import { DEFAULT_COMMAND } from "../../../src/lib/slash-command.ts";
+import { DEFAULT_COMMAND } from "../../../src/vocabulary/slash-command.ts";
 import { WORKING } from "../../../src/slack/interactions.ts";
 import { settingsOf } from "../../support/program/settings.ts";
 import { visibleText } from "../acceptance/threads/count-words.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { dataDirectory } from "../../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { nodeCommand } from "../../../src/lib/node-command.ts";
+import { nodeCommand } from "../../../src/vocabulary/node-command.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { editConfig, forceRestore, repeat, restart, runAs, saveSnapshot, write } from "./operator.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { DEFAULT_POD_SELECTOR } from "../../../src/lib/pod-selector.ts";
+import { DEFAULT_POD_SELECTOR } from "../../../src/vocabulary/pod-selector.ts";
 import {
   createKubernetesDiscovery,
   type PodApi,

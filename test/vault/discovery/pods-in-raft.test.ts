@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { matchRaftMembers } from "../../../src/lib/raft.ts";
+import { matchRaftMembers } from "../../../src/vocabulary/raft.ts";
 import { guardCluster } from "../../../src/runs/runner/guarded-cluster.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { podsToNodes } from "../../../src/vault/discovery/pod-roster.ts";

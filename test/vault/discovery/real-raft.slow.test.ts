@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { renderPolicy } from "../../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../../src/vocabulary/vault-policy.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { createRaftDiscovery } from "../../../src/vault/discovery/raft.ts";
 import { openBaoForTest } from "../../support/openbao.ts";

@@ -7,7 +7,7 @@ import { actions, checks } from "../../../src/actions/registry.ts";
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { AUDIT_DEVICES } from "../../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import type { PolicyRule } from "../../../src/lib/vault-policy.ts";
+import type { PolicyRule } from "../../../src/vocabulary/vault-policy.ts";
 import type { OperatorCall, OperatorSession } from "../../../src/vault/cluster.ts";
 import { prefixRevocation } from "../../../src/vault/endpoints/leases.ts";
 import { peerRemoval } from "../../../src/vault/endpoints/raft.ts";

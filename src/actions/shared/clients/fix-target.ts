@@ -1,6 +1,6 @@
 import type { ClientFailure } from "../../../diagnosis/audit/audit-evidence.ts";
 import { SETTINGS } from "../../../diagnosis/why/remedies.ts";
-import { isPlainSegment } from "../../../lib/placeholders.ts";
+import { isPlainSegment } from "../../../vocabulary/placeholders.ts";
 
 /** The object that a fix's command acts on. `name` comes from the audit log, and is undefined if the log lacks it. */
 type Target = { readonly name: string | undefined; readonly placeholder: string };

@@ -1,8 +1,8 @@
 import type { Evaluation } from "../../../diagnosis/evaluation/evaluation.ts";
 import { leastVersionOf, recordOf } from "../../../diagnosis/guards/outdated-nodes.ts";
 import type { StatefulSet, WorkloadSettings } from "../../../kubernetes/workload.ts";
-import { nodeCommand } from "../../../lib/node-command.ts";
-import { siteOf, withOperator } from "../../../lib/site.ts";
+import { nodeCommand } from "../../../vocabulary/node-command.ts";
+import { siteOf, withOperator } from "../../../vocabulary/site.ts";
 
 /**
  * Why the pods of these nodes must not be replaced: the new ones would get an older version than has been active, or

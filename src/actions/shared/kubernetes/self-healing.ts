@@ -1,6 +1,6 @@
 import type { SelfHealerState, Workload } from "../../../kubernetes/workload.ts";
 import { FailureError } from "../../../lib/failure.ts";
-import type { SelfHealer } from "../../../lib/kubernetes-role.ts";
+import type { SelfHealer } from "../../../vocabulary/kubernetes-role.ts";
 import type { ActionContext } from "../../action.ts";
 
 export const READ_HEALERS = { on: "self-healers", verb: "get" } as const;

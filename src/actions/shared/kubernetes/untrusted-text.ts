@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { parseDuration } from "../../../lib/duration.ts";
-import { redactLoginNames, redactServerText } from "../../../lib/redact-server-text.ts";
+import { redactLoginNames, redactServerText } from "../../../redaction/redact-server-text.ts";
 
 /** Limits each line, because a run stores them and Slack shows them. */
 const LONGEST_LINE = 400;

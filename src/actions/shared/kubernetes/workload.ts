@@ -1,6 +1,6 @@
 import type { Claim, Pod, StatefulSet, Workload } from "../../../kubernetes/workload.ts";
 import { FailureError, toFailure } from "../../../lib/failure.ts";
-import { describeGrant, grantsFor, type KubernetesNeed, type OwnObjects } from "../../../lib/kubernetes-role.ts";
+import { describeGrant, grantsFor, type KubernetesNeed, type OwnObjects } from "../../../vocabulary/kubernetes-role.ts";
 import type { ActionContext, Precondition } from "../../action.ts";
 import { requiredService } from "../../services.ts";
 import { refusedCall, unlessFailed } from "../calls.ts";

@@ -1,5 +1,5 @@
 import type { ClusterConfig } from "../../../config/sections/cluster.ts";
-import type { Grant } from "../../../lib/kubernetes-role.ts";
+import type { Grant } from "../../../vocabulary/kubernetes-role.ts";
 
 /** A WebSocket begins with a GET, so the API server requires `get`; since Kubernetes 1.35 it requires `create` too. */
 const NEEDS = [

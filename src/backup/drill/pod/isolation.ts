@@ -2,7 +2,7 @@ import { isIPv6 } from "node:net";
 import type { V1NetworkPolicy } from "@kubernetes/client-node";
 import { wait, type Clock, type Timers } from "../../../lib/clock.ts";
 import { refusal } from "../../../lib/failure.ts";
-import { selects } from "../../../lib/label-selector.ts";
+import { selects } from "../../../vocabulary/label-selector.ts";
 import type { DrillNamespace } from "./namespace.ts";
 import { probe, WITNESS_PORTS } from "./scripts.ts";
 

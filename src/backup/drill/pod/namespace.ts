@@ -1,13 +1,13 @@
 import type { V1NetworkPolicy, V1Pod } from "@kubernetes/client-node";
 import { z } from "zod";
 import { refusal } from "../../../lib/failure.ts";
-import { describeGrant, type Grant } from "../../../lib/kubernetes-role.ts";
+import { describeGrant, type Grant } from "../../../vocabulary/kubernetes-role.ts";
 import {
   kubernetesFailure,
   kubernetesStatusOf,
   openKubernetes,
   type KubernetesLogin,
-} from "../../../lib/kubernetes.ts";
+} from "../../../kubernetes/client.ts";
 import { createPodStreams, type PodStreams } from "./streams.ts";
 
 type Creation = { readonly signal: AbortSignal; readonly dryRun?: "All" };

@@ -7,7 +7,7 @@ import type { ScratchPod } from "../../../config/sections/backup/scratch-pod.ts"
 import type { ClusterConfig } from "../../../config/sections/cluster.ts";
 import { readListen } from "../../../lib/address.ts";
 import { errorCode, refusal, toFailure } from "../../../lib/failure.ts";
-import { describeGrant } from "../../../lib/kubernetes-role.ts";
+import { describeGrant } from "../../../vocabulary/kubernetes-role.ts";
 import type { SourceFacts } from "../origin.ts";
 import { scratchPodGrants } from "./grants.ts";
 import { findPermissivePolicy } from "./isolation.ts";

@@ -7,7 +7,7 @@ import type { KubeConfig } from "@kubernetes/client-node";
 import { WebSocket } from "ws";
 import { z } from "zod";
 import type { FailureError } from "../../../lib/failure.ts";
-import { kubernetesFailure } from "../../../lib/kubernetes.ts";
+import { kubernetesFailure } from "../../../kubernetes/client.ts";
 import { timeoutSignal } from "../../../lib/running-time.ts";
 import { CONTAINER } from "./manifests.ts";
 

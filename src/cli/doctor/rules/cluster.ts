@@ -6,7 +6,7 @@ import { PROBLEMS } from "../../../diagnosis/problems/index.ts";
 import { buildStatusView, unknownLines, relevantUnknowns } from "../../../diagnosis/views/status-view.ts";
 import { sameServer } from "../../../lib/address.ts";
 import { isTimeout } from "../../../lib/failure.ts";
-import { matchRaftMembers } from "../../../lib/raft.ts";
+import { matchRaftMembers } from "../../../vocabulary/raft.ts";
 import { notChecked, ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { failureOf, valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
 import { reportProblems, type Rule } from "../rule.ts";

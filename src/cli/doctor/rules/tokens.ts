@@ -7,7 +7,7 @@ import {
   mergePolicy,
   renderPolicyRule,
   type PolicyRule,
-} from "../../../lib/vault-policy.ts";
+} from "../../../vocabulary/vault-policy.ts";
 import { DR_SECONDARY } from "../../../vault/endpoints/health.ts";
 import { LIST_NAMESPACES, namespacePath } from "../../../vault/endpoints/namespaces.ts";
 import type { OwnToken } from "../../../vault/endpoints/tokens.ts";

@@ -1,6 +1,6 @@
 import { registryFor } from "../../../actions/registry.ts";
 import type { Settings } from "../../../app/load-settings.ts";
-import { isForChildNamespaces, type PolicyRule } from "../../../lib/vault-policy.ts";
+import { isForChildNamespaces, type PolicyRule } from "../../../vocabulary/vault-policy.ts";
 import { kubernetesGrants } from "../../kubernetes-policy.ts";
 import { POLICY_NAMES } from "../../login-script.ts";
 import { isReadOnly, mintings, policyRules } from "../../subcommands/policy.ts";

@@ -1,4 +1,4 @@
-import { quorum } from "../../../lib/raft.ts";
+import { quorum } from "../../../vocabulary/raft.ts";
 import { otherStorage } from "../other-storage.ts";
 import { bad, counted, good, listed, notApplicable, unknown, type FixStep, type HardeningPoint } from "../point.ts";
 import type { Placement, PlacedVoter } from "../read-placement.ts";

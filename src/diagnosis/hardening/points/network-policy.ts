@@ -1,4 +1,4 @@
-import { selects } from "../../../lib/label-selector.ts";
+import { selects } from "../../../vocabulary/label-selector.ts";
 import { shellWord } from "../../../lib/shell-word.ts";
 import type { PodNetwork } from "../../../vault/discovery/network-policies.ts";
 import { bad, counted, good, listed, notApplicable, unknown } from "../point.ts";

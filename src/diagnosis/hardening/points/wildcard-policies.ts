@@ -1,4 +1,4 @@
-import { POLICY_SETTINGS } from "../../../lib/client-fixes.ts";
+import { POLICY_SETTINGS } from "../../../vocabulary/client-fixes.ts";
 import { plain } from "../../../lib/plain-text.ts";
 import { shellWord } from "../../../lib/shell-word.ts";
 import { bad, counted, good, listed, MAX_NAMED, binaryOf, unknown } from "../point.ts";

@@ -1,4 +1,4 @@
-import { parseVersion } from "../../../lib/version.ts";
+import { parseVersion } from "../../../vocabulary/version.ts";
 import { splitNamespace, tablesOf } from "../namespaces.ts";
 import {
   RESPONSES,

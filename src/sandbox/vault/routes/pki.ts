@@ -1,4 +1,4 @@
-import { DAY_MS } from "../../../lib/alert-thresholds.ts";
+import { DAY_MS } from "../../../vocabulary/alert-thresholds.ts";
 import { certificateWithDates, crlWithDates } from "../der.ts";
 import { enveloped, type Route, type RouteContext, type SimulatedResponse } from "../route.ts";
 

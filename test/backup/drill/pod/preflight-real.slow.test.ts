@@ -7,7 +7,7 @@ import { removeLeftovers } from "../../../../src/backup/drill/pod/removal.ts";
 import { checkNamespace, type PodDrillConfig, type DrillSite } from "../../../../src/backup/drill/pod/preflight.ts";
 import { Cluster } from "../../../../src/config/sections/cluster.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import { describeGrant } from "../../../../src/lib/kubernetes-role.ts";
+import { describeGrant } from "../../../../src/vocabulary/kubernetes-role.ts";
 import { describeWith } from "../../../support/real.ts";
 import { PODS, POLICIES, startDrillNamespace, type DrillNamespace } from "./drill-namespace.ts";
 

@@ -14,7 +14,7 @@ import { Backup } from "../../../../src/config/sections/backup/backup.ts";
 import type { OpenBaoCluster } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { packageRoot } from "../../../../src/lib/package/files.ts";
-import { renderPolicy } from "../../../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../../../src/vocabulary/vault-policy.ts";
 import { SNAPSHOT_POLICY } from "../../../../src/vault/endpoints/raft.ts";
 import { serveHttp, type FaultServer } from "../../../backup/fault-server.ts";
 import { AZURITE_KEY } from "../../../support/azurite.ts";

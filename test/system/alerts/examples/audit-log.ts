@@ -1,4 +1,4 @@
-import { AUDIT_EVENT_ALERTS } from "../../../../src/lib/audit-events.ts";
+import { AUDIT_EVENT_ALERTS } from "../../../../src/vocabulary/audit-events.ts";
 import type { Example } from "../example.ts";
 
 const { denials, ...timed } = AUDIT_EVENT_ALERTS;

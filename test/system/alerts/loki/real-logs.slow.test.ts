@@ -7,7 +7,7 @@ import { ClusterActivity } from "../../../../src/audit-log/activity/cluster-acti
 import { AuditSink } from "../../../../src/audit-log/audit-sink.ts";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import { AUDIT_EVENT_ALERTS } from "../../../../src/lib/audit-events.ts";
+import { AUDIT_EVENT_ALERTS } from "../../../../src/vocabulary/audit-events.ts";
 import { silentLogger } from "../../../../src/lib/logger.ts";
 import { packageRoot } from "../../../../src/lib/package/files.ts";
 import { writeSettings } from "../../../app/settings-files.ts";

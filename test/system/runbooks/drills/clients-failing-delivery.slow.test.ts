@@ -1,7 +1,7 @@
 /* Vault runs outside Kubernetes. The API server is real, and the tests do what the controllers would. */
 import { afterAll, afterEach, beforeAll, expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import { deliveryGrants } from "../../../../src/lib/delivery-grants.ts";
+import { deliveryGrants } from "../../../../src/vocabulary/delivery-grants.ts";
 import { externalSecret, leased, ready, store, unhealthy, vso } from "../../../diagnosis/delivery/objects.ts";
 import {
   apply,

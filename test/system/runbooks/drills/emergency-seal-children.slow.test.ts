@@ -4,7 +4,7 @@ import { expect, it, jest } from "@jest/globals";
 import { INVESTIGATION_POLICY } from "../../../../src/audit-log/live-tokens.ts";
 import type { OpenBaoCluster } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import { renderPolicy } from "../../../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../../../src/vocabulary/vault-policy.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { repeat, write } from "../../outages/operator.ts";
 import { answeredBy, approvedBy, runDrill } from "./run-drill.ts";

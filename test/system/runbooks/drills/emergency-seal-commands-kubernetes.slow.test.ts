@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import { selects } from "../../../../src/lib/label-selector.ts";
-import { nodeCommand } from "../../../../src/lib/node-command.ts";
+import { selects } from "../../../../src/vocabulary/label-selector.ts";
+import { nodeCommand } from "../../../../src/vocabulary/node-command.ts";
 import { describeWith } from "../../../support/real.ts";
 import { runKubectl } from "./kubectl.ts";
 import { startKubernetesDrill } from "./on-kubernetes.ts";

@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import type { SelfHealer } from "../../../../src/lib/kubernetes-role.ts";
+import type { SelfHealer } from "../../../../src/vocabulary/kubernetes-role.ts";
 import { pathOf as apiPathOf } from "../../../support/kubernetes/objects.ts";
 import { selfHealerPath } from "../../../support/kubernetes/self-healers.ts";
 import { describeOnBoth } from "../../../support/real.ts";

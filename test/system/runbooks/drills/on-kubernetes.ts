@@ -1,6 +1,6 @@
 import { kubernetesGrants } from "../../../../src/cli/kubernetes-policy.ts";
 import type { OpenBaoCluster, PodNetwork } from "../../../../src/demo/openbao/openbao.ts";
-import type { Grant } from "../../../../src/lib/kubernetes-role.ts";
+import type { Grant } from "../../../../src/vocabulary/kubernetes-role.ts";
 import { startKubernetesApi, type KubernetesApi } from "../../../support/kubernetes-api.ts";
 import { createPodNetwork } from "../../../support/kubernetes/pod-network.ts";
 import { startPods, type Pods, type PodsOptions } from "../../../support/kubernetes/pods.ts";

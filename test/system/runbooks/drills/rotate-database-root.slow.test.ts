@@ -5,7 +5,7 @@ import { Client } from "pg";
 import { actionPolicies } from "../../../../src/actions/policy.ts";
 import { mintingFor, operatorSetups, policySources, policyText } from "../../../../src/cli/subcommands/policy.ts";
 import type { ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
-import { renderPolicy } from "../../../../src/lib/vault-policy.ts";
+import { renderPolicy } from "../../../../src/vocabulary/vault-policy.ts";
 import { settingsOf } from "../../../support/program/settings.ts";
 import { startPostgresql, type RunningPostgresql } from "../../../support/postgresql.ts";
 import { describeOnBoth } from "../../../support/real.ts";

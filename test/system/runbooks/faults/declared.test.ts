@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { ManualRemedy } from "../../../../src/lib/manual-remedy.ts";
+import type { ManualRemedy } from "../../../../src/vocabulary/manual-remedy.ts";
 import { allSteps } from "../../../../src/runbook/steps.ts";
 import { RUNBOOKS } from "../../../support/results/subjects.ts";
 import { readShipped } from "../../../support/shipped-runbook.ts";

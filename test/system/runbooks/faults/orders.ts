@@ -1,4 +1,4 @@
-import type { ManualRemedy } from "../../../../src/lib/manual-remedy.ts";
+import type { ManualRemedy } from "../../../../src/vocabulary/manual-remedy.ts";
 
 /** What a command does, inferred from its text alone: as written in a runbook, or as shown to people. */
 const COMMANDS: readonly (readonly [ManualRemedy, RegExp])[] = [

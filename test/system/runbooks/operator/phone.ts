@@ -3,7 +3,7 @@ import { listAt, type JsonObject } from "../../../../src/demo/slack/json-object.
 import type { SlackStandIn } from "../../../../src/demo/slack/stand-in.ts";
 import type { StandInMessage } from "../../../../src/demo/slack/workspace.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import { DEFAULT_COMMAND } from "../../../../src/lib/slash-command.ts";
+import { DEFAULT_COMMAND } from "../../../../src/vocabulary/slash-command.ts";
 import { visibleText } from "../../acceptance/threads/count-words.ts";
 import { PEOPLE, type PersonName } from "../../../support/slack-people.ts";
 import type { Transcript } from "./transcript.ts";

@@ -2,7 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it, jest } from "@jest/globals";
 import { builtinRunbooks } from "../../../../src/lib/package/files.ts";
-import { RECOVERY_RUNBOOKS } from "../../../../src/lib/recovery-runbook.ts";
+import { RECOVERY_RUNBOOKS } from "../../../../src/vocabulary/recovery-runbook.ts";
 import { loadTests } from "../../../../src/runbook-test/load-tests.ts";
 import { temporaryDirectory } from "../../../support/temporary-directory.ts";
 import { compareEntrances, everySetting, findDisagreements, otherSettings } from "./entrances.ts";

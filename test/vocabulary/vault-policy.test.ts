@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import * as fc from "fast-check";
-import { type Capability, mergePolicy, renderPolicy, renderPolicyRule } from "../../src/lib/vault-policy.ts";
+import { type Capability, mergePolicy, renderPolicy, renderPolicyRule } from "../../src/vocabulary/vault-policy.ts";
 
 const capabilities: readonly Capability[] = ["create", "read", "update", "delete", "list", "sudo", "patch"];
 const rules = fc.array(

@@ -1,5 +1,5 @@
-import type { SkippedConfigPart } from "./finding.ts";
-import { suggestion } from "./nearest.ts";
+import type { SkippedConfigPart } from "../lib/finding.ts";
+import { suggestion } from "../lib/nearest.ts";
 
 /** `leftOut` has the clusters whose configuration has errors. */
 export type ClusterNames = { readonly usable: readonly string[]; readonly leftOut: readonly string[] };

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
-import { isSafeFix, readFixes, writeFixes } from "../../src/lib/client-fixes.ts";
-import { nodeCommand } from "../../src/lib/node-command.ts";
+import { isSafeFix, readFixes, writeFixes } from "../../src/vocabulary/client-fixes.ts";
+import { nodeCommand } from "../../src/vocabulary/node-command.ts";
 
 it.each(["a b", "$(id)", "-force", "../sys", "a'b", "*", "+", "a…", "", "a\nb", "a//b"])(
   "takes no name like %j (P18)",

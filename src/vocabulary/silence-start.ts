@@ -1,4 +1,4 @@
-import type { Timestamp } from "./clock.ts";
+import type { Timestamp } from "../lib/clock.ts";
 
 const BACKDATED_MS = 5 * 60_000;
 

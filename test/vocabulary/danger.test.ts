@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { DANGERS, gateDemand } from "../../src/lib/danger.ts";
+import { DANGERS, gateDemand } from "../../src/vocabulary/danger.ts";
 
 describe("gateDemand", () => {
   it.each([

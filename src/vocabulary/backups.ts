@@ -1,4 +1,4 @@
-import type { Timestamp } from "./clock.ts";
+import type { Timestamp } from "../lib/clock.ts";
 
 /** A younger file may still be being written. */
 const WRITTEN_MS = 600_000;

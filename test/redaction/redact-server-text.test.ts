@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { groupLog } from "../../src/actions/shared/clients/log-groups.ts";
 import { describeErrors } from "../../src/actions/shared/irrevocable.ts";
 import { redactLines } from "../../src/actions/shared/kubernetes/untrusted-text.ts";
-import { redactServerMessage, redactServerText } from "../../src/lib/redact-server-text.ts";
+import { redactServerMessage, redactServerText } from "../../src/redaction/redact-server-text.ts";
 import { errorText } from "../../src/vault/response-failure.ts";
 import { snapshotAutoStatus } from "../../src/vault/endpoints/raft.ts";
 

@@ -1,8 +1,8 @@
 import { findCredentials } from "./find-credentials.ts";
 import { findRandomText, replaceSpans, SHARE_LENGTH } from "./find-random-text.ts";
 import { replaceLoginNames } from "./login-path.ts";
-import { plain } from "./plain-text.ts";
-import { redact, REDACTED } from "./secret.ts";
+import { plain } from "../lib/plain-text.ts";
+import { redact, REDACTED } from "../lib/secret.ts";
 
 // oxlint-disable-next-line no-control-regex -- it finds the escape sequences of colours
 const COLOUR = /\u001B\[[\d;]{0,20}m/gu;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import * as fc from "fast-check";
-import { compareVersions, parseVersion, type Version } from "../../src/lib/version.ts";
+import { compareVersions, parseVersion, type Version } from "../../src/vocabulary/version.ts";
 
 function version(text: string): Version {
   const parsed = parseVersion(text);

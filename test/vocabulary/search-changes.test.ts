@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { limitChanges, searchChanges } from "../../src/lib/search-changes.ts";
+import { limitChanges, searchChanges } from "../../src/vocabulary/search-changes.ts";
 import { call, createTraffic } from "../diagnosis/audit/audit-traffic.ts";
 
 const writeOf = (caller, path) => ({ caller, operation: "update", path, says: path, events: [], isPinned: false });

@@ -7,7 +7,7 @@ import {
   switchOperator,
   updateImage,
 } from "./kubernetes-operators.ts";
-import { shellWord } from "./shell-word.ts";
+import { shellWord } from "../lib/shell-word.ts";
 import { commandLines, fillCommand, PACKAGES, type Site } from "./site.ts";
 
 export type CommandContext = {

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "@jest/globals";
-import { nodeCommand, type NodeCommand } from "../../src/lib/node-command.ts";
+import { nodeCommand, type NodeCommand } from "../../src/vocabulary/node-command.ts";
 import { startInitFixture, TWO } from "../cli/init/init-fixture.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeOnBoth } from "../support/real.ts";

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
 import { RaftPath } from "../../src/config/sections/site.ts";
-import { NODE_COMMANDS, nodeCommand, type NodeCommand } from "../../src/lib/node-command.ts";
-import { siteOf, type Site } from "../../src/lib/site.ts";
+import { NODE_COMMANDS, nodeCommand, type NodeCommand } from "../../src/vocabulary/node-command.ts";
+import { siteOf, type Site } from "../../src/vocabulary/site.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../support/temporary-directory.ts";
 
 const nodes = [

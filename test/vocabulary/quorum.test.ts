@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import * as fc from "fast-check";
 import { tallyAfterRemoval, tally } from "../../src/diagnosis/observation/topology.ts";
-import { quorum } from "../../src/lib/raft.ts";
+import { quorum } from "../../src/vocabulary/raft.ts";
 
 describe("quorum", () => {
   it.each([

@@ -1,4 +1,4 @@
-import type { Json } from "./json.ts";
+import type { Json } from "../lib/json.ts";
 
 /** `{name}` or `{answer.data.field}`. Vault's own templates, `{{name}}`, are none. */
 const PLACEHOLDER = /(?<!\{)\{([A-Za-z][\w.-]*)\}/gu;

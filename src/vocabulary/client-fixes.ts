@@ -3,7 +3,7 @@
  * into a command (P18).
  */
 import { isPlainSegment } from "./placeholders.ts";
-import { shellWord } from "./shell-word.ts";
+import { shellWord } from "../lib/shell-word.ts";
 import { renderPolicyRule } from "./vault-policy.ts";
 
 /** Writes a call of the product's CLI in the fix's namespace. It quotes the arguments. */

@@ -1,7 +1,7 @@
 import type { Configuration, KubeConfig } from "@kubernetes/client-node";
-import { createBodyLimit } from "./body-limit.ts";
-import { FailureError, nestedErrorCode, type FailureReason } from "./failure.ts";
-import { timeoutSignal } from "./running-time.ts";
+import { createBodyLimit } from "../lib/body-limit.ts";
+import { FailureError, nestedErrorCode, type FailureReason } from "../lib/failure.ts";
+import { timeoutSignal } from "../lib/running-time.ts";
 
 export type KubernetesLogin = {
   /** Default: the service account of our own pod. */

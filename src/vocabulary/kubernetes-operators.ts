@@ -1,4 +1,4 @@
-import { shellWord } from "./shell-word.ts";
+import { shellWord } from "../lib/shell-word.ts";
 import { isOlderVersion, tagOf, versionOfTag } from "./version.ts";
 
 /** What a run has read from the StatefulSet. An empty or missing value means that there is none. */

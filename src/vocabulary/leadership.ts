@@ -1,6 +1,6 @@
-import { apiBaseOf } from "./address.ts";
-import type { Timestamp } from "./clock.ts";
-import type { FailureReason } from "./failure.ts";
+import { apiBaseOf } from "../lib/address.ts";
+import type { Timestamp } from "../lib/clock.ts";
+import type { FailureReason } from "../lib/failure.ts";
 
 /** A node's responses to `sys/leader` and `sys/health`; undefined where it did not respond. */
 export type LeaderResponses = {

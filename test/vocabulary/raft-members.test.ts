@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { matchRaftMembers } from "../../src/lib/raft.ts";
+import { matchRaftMembers } from "../../src/vocabulary/raft.ts";
 
 type Case = {
   readonly name: string;

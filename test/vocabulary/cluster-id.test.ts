@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { formerClusterId, isDisputed, ourClusterId } from "../../src/lib/cluster-id.ts";
+import { formerClusterId, isDisputed, ourClusterId } from "../../src/vocabulary/cluster-id.ts";
 
 const remembered = () => ({ clusterId: "old" });
 const pinned = () => ({ clusterId: "old", isPinned: true });

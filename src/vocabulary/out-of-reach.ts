@@ -1,4 +1,4 @@
-import { FailureError } from "./failure.ts";
+import { FailureError } from "../lib/failure.ts";
 
 export const LIST_NODES =
   "list each node under clusters[].nodes, as `sealwatch init` does, or set clusters[].discovery";

@@ -1,4 +1,4 @@
-import { exhaustive } from "./exhaustive.ts";
+import { exhaustive } from "../lib/exhaustive.ts";
 
 /** The danger levels of a call, lowest first. */
 export const DANGERS = ["observe", "reversible", "disruptive", "destructive"] as const;

@@ -1,4 +1,4 @@
-import type { Failure } from "./failure.ts";
+import type { Failure } from "../lib/failure.ts";
 
 /** The cluster id that a node reports. A sealed node reports none, and a listener may hide it. */
 export type ClusterClaim = string | undefined;

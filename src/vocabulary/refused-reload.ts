@@ -1,5 +1,5 @@
-import type { Timestamp } from "./clock.ts";
-import type { Finding } from "./finding.ts";
+import type { Timestamp } from "../lib/clock.ts";
+import type { Finding } from "../lib/finding.ts";
 
 /** The last reload, while its errors stand. */
 export type RefusedReload = {
