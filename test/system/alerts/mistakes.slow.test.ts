@@ -298,14 +298,14 @@ describeWith(["promtool"], "the alert rules", () => {
     const rules = await readFile(`${ALERTS}${subject}.rules.yaml`, "utf8");
     expect(rules).toContain(from);
     await writeFile(path.join(directory.path, `${subject}.rules.yaml`), rules.replaceAll(from, to));
-    await cp(`${ALERTS}${subject}.test.yaml`, path.join(directory.path, `${subject}.test.yaml`));
+    await cp(`${ALERTS}tests/${subject}.test.yaml`, path.join(directory.path, "tests", `${subject}.test.yaml`));
 
     const check = await runTool("promtool", "check", "rules", path.join(directory.path, `${subject}.rules.yaml`));
     const { code, said } = await runTool(
       "promtool",
       "test",
       "rules",
-      path.join(directory.path, `${subject}.test.yaml`),
+      path.join(directory.path, "tests", `${subject}.test.yaml`),
     );
 
     expect(check).toMatchObject({ code: 0 });

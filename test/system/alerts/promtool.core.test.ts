@@ -6,7 +6,7 @@ import { runTool } from "./run-tool.ts";
 
 describeWith(["promtool"], "the alert rules", () => {
   it.each(SUBJECTS)("of %s do what their cases say", async (subject) => {
-    const { code, said } = await runTool("promtool", "test", "rules", `${ALERTS}${subject}.test.yaml`);
+    const { code, said } = await runTool("promtool", "test", "rules", `${ALERTS}tests/${subject}.test.yaml`);
 
     expect([code, said]).toEqual([0, expect.stringContaining("SUCCESS")]);
   });
@@ -18,7 +18,7 @@ describeWith(["promtool-3"], "on Prometheus 3", () => {
   });
 
   (FULL_RUN ? it : it.skip).each(SUBJECTS)("the rules of %s do what their cases say", async (subject) => {
-    const { code, said } = await runTool("promtool-3", "test", "rules", `${ALERTS}${subject}.test.yaml`);
+    const { code, said } = await runTool("promtool-3", "test", "rules", `${ALERTS}tests/${subject}.test.yaml`);
 
     expect([code, said]).toEqual([0, expect.stringContaining("SUCCESS")]);
   });

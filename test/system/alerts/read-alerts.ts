@@ -6,7 +6,7 @@ import { z } from "zod";
 /** Where the rules and their tests are. */
 export const ALERTS = fileURLToPath(new URL("../../../alerts/", import.meta.url));
 
-/** The subjects of the folder, each with `<subject>.rules.yaml` and `<subject>.test.yaml`. */
+/** The subjects of the folder, each with `<subject>.rules.yaml` and `tests/<subject>.test.yaml`. */
 export const SUBJECTS = (await readdir(ALERTS))
   .filter((name) => name.endsWith(".rules.yaml"))
   .map((name) => name.replace(".rules.yaml", ""));
@@ -33,7 +33,7 @@ export async function readRules(subject: string): Promise<readonly AlertRule[]> 
 
 /** Reads the names of a subject's promtool cases, and which rules they load. */
 export async function readTests(subject: string): Promise<z.infer<typeof Tests>> {
-  return Tests.parse(await readYaml(`${subject}.test.yaml`));
+  return Tests.parse(await readYaml(`tests/${subject}.test.yaml`));
 }
 
 async function readYaml(name: string): Promise<unknown> {

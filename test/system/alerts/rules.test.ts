@@ -124,8 +124,8 @@ describe("the alerts", () => {
     }
   });
 
-  it("have no rules without tests beside them, nor tests without rules", async () => {
-    const tests = (await readdir(ALERTS)).filter((name) => name.endsWith(".test.yaml"));
+  it("have no rules without tests, nor tests without rules", async () => {
+    const tests = await readdir(`${ALERTS}tests`);
 
     expect(tests.map((name) => name.replace(".test.yaml", ""))).toEqual(SUBJECTS);
   });
@@ -142,7 +142,7 @@ describe.each(SUBJECTS)("the cases of %s", (subject) => {
   });
 
   it("are about these rules", async () => {
-    expect((await readTests(subject)).rule_files).toEqual([`${subject}.rules.yaml`]);
+    expect((await readTests(subject)).rule_files).toEqual([`../${subject}.rules.yaml`]);
   });
 });
 

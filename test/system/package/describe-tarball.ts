@@ -48,7 +48,7 @@ export function describeTarball(listPacked: () => readonly string[]): void {
           .filter((entry) => entry.isFile())
           .map(({ parentPath, name }) => relative(packageRoot, join(parentPath, name))),
       );
-      const beside = (await Promise.all(shipped)).flat().filter((path) => !/^alerts\/.*[.]test[.]yaml$/u.test(path));
+      const beside = (await Promise.all(shipped)).flat().filter((path) => !path.startsWith("alerts/tests"));
       expect(packed).toEqual(expect.arrayContaining([...read, ...started, ...beside]));
     });
 

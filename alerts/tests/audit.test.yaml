@@ -1,4 +1,4 @@
-rule_files: [audit.rules.yaml]
+rule_files: [../audit.rules.yaml]
 evaluation_interval: 30s
 
 tests:

@@ -1,5 +1,5 @@
 # promtool's clock starts at 0, so a time before the test is negative.
-rule_files: [drill.rules.yaml]
+rule_files: [../drill.rules.yaml]
 evaluation_interval: 1m
 
 tests:

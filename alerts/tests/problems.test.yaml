@@ -1,5 +1,5 @@
 # All rules of problems.rules.yaml have one form, so a few stand for all: of a node, of a mount, and what keeps a firing alert.
-rule_files: [problems.rules.yaml]
+rule_files: [../problems.rules.yaml]
 evaluation_interval: 30s
 tests:
   - name: "fires: a leader that hangs, with the words of the problem"

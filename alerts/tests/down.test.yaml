@@ -1,4 +1,4 @@
-rule_files: [down.rules.yaml]
+rule_files: [../down.rules.yaml]
 evaluation_interval: 1m
 
 tests:

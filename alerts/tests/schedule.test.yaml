@@ -1,4 +1,4 @@
-rule_files: [schedule.rules.yaml]
+rule_files: [../schedule.rules.yaml]
 evaluation_interval: 30s
 
 tests:

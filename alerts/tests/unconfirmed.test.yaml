@@ -1,4 +1,4 @@
-rule_files: [unconfirmed.rules.yaml]
+rule_files: [../unconfirmed.rules.yaml]
 evaluation_interval: 1m
 
 tests:

@@ -1,4 +1,4 @@
-rule_files: [replication.rules.yaml]
+rule_files: [../replication.rules.yaml]
 evaluation_interval: 1m
 
 tests:

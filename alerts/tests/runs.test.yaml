@@ -1,4 +1,4 @@
-rule_files: [runs.rules.yaml]
+rule_files: [../runs.rules.yaml]
 evaluation_interval: 1m
 
 tests:

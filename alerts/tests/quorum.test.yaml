@@ -1,4 +1,4 @@
-rule_files: [quorum.rules.yaml]
+rule_files: [../quorum.rules.yaml]
 evaluation_interval: 30s
 
 tests:

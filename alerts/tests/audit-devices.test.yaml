@@ -1,4 +1,4 @@
-rule_files: [audit-devices.rules.yaml]
+rule_files: [../audit-devices.rules.yaml]
 evaluation_interval: 1m
 
 tests:

@@ -1,4 +1,4 @@
-rule_files: [followers.rules.yaml]
+rule_files: [../followers.rules.yaml]
 evaluation_interval: 1m
 
 tests:

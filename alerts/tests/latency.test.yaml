@@ -1,4 +1,4 @@
-rule_files: [latency.rules.yaml]
+rule_files: [../latency.rules.yaml]
 evaluation_interval: 1m
 
 tests:

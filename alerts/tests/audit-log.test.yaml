@@ -1,4 +1,4 @@
-rule_files: [audit-log.rules.yaml]
+rule_files: [../audit-log.rules.yaml]
 evaluation_interval: 1m
 
 tests:

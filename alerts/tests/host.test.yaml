@@ -1,4 +1,4 @@
-rule_files: [host.rules.yaml]
+rule_files: [../host.rules.yaml]
 evaluation_interval: 1m
 
 tests:

@@ -1,4 +1,4 @@
-rule_files: [leases.rules.yaml]
+rule_files: [../leases.rules.yaml]
 evaluation_interval: 1m
 
 tests:

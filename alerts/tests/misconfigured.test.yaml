@@ -1,4 +1,4 @@
-rule_files: [misconfigured.rules.yaml]
+rule_files: [../misconfigured.rules.yaml]
 evaluation_interval: 30s
 
 tests:

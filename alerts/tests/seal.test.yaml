@@ -1,4 +1,4 @@
-rule_files: [seal.rules.yaml]
+rule_files: [../seal.rules.yaml]
 evaluation_interval: 30s
 
 tests:

@@ -1,4 +1,4 @@
-rule_files: [part.rules.yaml]
+rule_files: [../part.rules.yaml]
 evaluation_interval: 30s
 
 tests:

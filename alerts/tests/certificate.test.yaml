@@ -1,5 +1,5 @@
 # promtool's clock starts at 0, so a time before the test is negative.
-rule_files: [certificate.rules.yaml]
+rule_files: [../certificate.rules.yaml]
 evaluation_interval: 5m
 
 tests:

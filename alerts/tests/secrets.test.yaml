@@ -1,4 +1,4 @@
-rule_files: [secrets.rules.yaml]
+rule_files: [../secrets.rules.yaml]
 evaluation_interval: 1m
 
 tests:

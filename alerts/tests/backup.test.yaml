@@ -1,4 +1,4 @@
-rule_files: [backup.rules.yaml]
+rule_files: [../backup.rules.yaml]
 evaluation_interval: 150s
 
 # Time begins at 0, so an object "of time 0" that should be none is told from one that was just made only after two intervals.

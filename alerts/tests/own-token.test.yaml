@@ -1,4 +1,4 @@
-rule_files: [own-token.rules.yaml]
+rule_files: [../own-token.rules.yaml]
 evaluation_interval: 1m
 
 tests:

@@ -1,4 +1,4 @@
-rule_files: [leader.rules.yaml]
+rule_files: [../leader.rules.yaml]
 evaluation_interval: 5s
 
 tests:

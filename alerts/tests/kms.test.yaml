@@ -1,4 +1,4 @@
-rule_files: [kms.rules.yaml]
+rule_files: [../kms.rules.yaml]
 evaluation_interval: 30s
 
 tests:

@@ -1,4 +1,4 @@
-rule_files: [slack.rules.yaml]
+rule_files: [../slack.rules.yaml]
 evaluation_interval: 30s
 
 tests:

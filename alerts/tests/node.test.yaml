@@ -1,4 +1,4 @@
-rule_files: [node.rules.yaml]
+rule_files: [../node.rules.yaml]
 evaluation_interval: 30s
 
 tests:

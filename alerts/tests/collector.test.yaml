@@ -1,4 +1,4 @@
-rule_files: [collector.rules.yaml]
+rule_files: [../collector.rules.yaml]
 evaluation_interval: 30s
 
 tests:
