@@ -1,10 +1,9 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { join } from "node:path";
 import type { Config } from "../config/schema.ts";
 import type { SkippedConfigPart } from "../lib/finding.ts";
-import { builtinRunbooks } from "../lib/package/files.ts";
-import { isRunbookFile, listFolders } from "../runbook/catalog/folders.ts";
+import { listFolders } from "../runbook/catalog/folders.ts";
+import { builtinRunbooks, isRunbookFile } from "../runbook/catalog/layout.ts";
 import type { LoadedCatalog } from "../runbook/catalog/load.ts";
 
 /** The settings needed to find and validate runbooks. */
@@ -40,10 +39,10 @@ async function fingerprintOf(settings: RunbookSettings): Promise<string | undefi
   const { directory = builtinRunbooks, directories: added = [] } = settings.config.runbooks;
   const listing = await listFolders({ directory, added });
   if (listing.unreadable.length > 0) return undefined;
-  const files = listing.all.flatMap((name) => listing.holding(name).map(({ path }) => join(path, name)));
-  const hash = createHash("sha256").update(JSON.stringify([settings, files]));
+  const files = listing.all.flatMap((name) => listing.holding(name));
+  const hash = createHash("sha256").update(JSON.stringify([settings, files, listing.misplaced]));
   try {
-    for (const file of files.filter(isRunbookFile)) {
+    for (const { file } of files.filter((each) => isRunbookFile(each.file))) {
       for await (const piece of createReadStream(file, { end: MAX_HASHED_BYTES })) hash.update(piece as Buffer);
       hash.update("\0");
     }

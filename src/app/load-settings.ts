@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { registryFor } from "../actions/registry.ts";
 import type { Config } from "../config/schema.ts";
 import type { SkippedConfigPart } from "../lib/finding.ts";
-import { builtinRunbooks } from "../lib/package/files.ts";
+import { builtinRunbooks } from "../runbook/catalog/layout.ts";
 import { isShipped, loadCatalog, type CatalogSource, type LoadedCatalog } from "../runbook/catalog/load.ts";
 import { shippedCache } from "./shipped-cache.ts";
 import { cachedCatalog, type RunbookSettings } from "./catalog-cache.ts";

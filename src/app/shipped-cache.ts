@@ -7,11 +7,11 @@
 import { createHash, randomUUID } from "node:crypto";
 import { readdirSync, readFileSync, statSync, type Stats } from "node:fs";
 import { mkdir, open, rename, rm, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { builtinRunbooks, cacheFolder, isBuilt, packageRoot, programFile } from "../lib/package/files.ts";
+import { cacheFolder, isBuilt, packageRoot, programFile } from "../lib/package/files.ts";
 import { PART_SUFFIX } from "../runbook/assembly/marks.ts";
-import { isRunbookFile } from "../runbook/catalog/folders.ts";
+import { builtinRunbooks, filesIn, isRunbookFile, PARTS_FOLDER } from "../runbook/catalog/layout.ts";
 import type { LintedRunbook, Validated } from "../runbook/catalog/lint-files.ts";
 import type { CatalogEntry, LoadedCatalog } from "../runbook/catalog/load.ts";
 
@@ -42,7 +42,7 @@ export function createShippedCache(location: CacheLocation): ShippedCache {
   let held: { readonly key: string; readonly validated: Validated } | undefined;
   const codeVersion = (): string | undefined => (code ??= { version: versionOfCode(location) }).version;
   const read: ShippedCache["read"] = async () => {
-    const key = hashOfRunbooks(runbooks);
+    const key = await hashOfRunbooks(runbooks);
     if (key === undefined) return undefined;
     if (held?.key === key) return held.validated;
     const version = codeVersion();
@@ -54,14 +54,15 @@ export function createShippedCache(location: CacheLocation): ShippedCache {
     read,
     catalog: async () => {
       const validated = await read();
-      return validated && catalogOf(validated, runbooks);
+      const files = await filesIn(runbooks, [PARTS_FOLDER]).catch(() => undefined);
+      return validated && files && catalogOf(validated, files);
     },
     fill: async (validate, options) => {
-      const key = hashOfRunbooks(runbooks);
+      const key = await hashOfRunbooks(runbooks);
       const catalog = await validate();
       const validated = validatedOf(catalog);
       // If a file changed meanwhile, it is unknown which version was validated.
-      if (key === undefined || catalog.broken.length > 0 || key !== hashOfRunbooks(runbooks)) return validated;
+      if (key === undefined || catalog.broken.length > 0 || key !== (await hashOfRunbooks(runbooks))) return validated;
       held = { key, validated };
       const version = checkout !== undefined || options?.isBuild ? versionOfCode(location) : undefined;
       if (version !== undefined) await store(location.file, key + version, validated).catch(() => undefined);
@@ -84,13 +85,13 @@ export const shippedCache = createShippedCache({
 /** Limits what is hashed. A runbook of this size is refused. */
 const MAX_BYTES = 1_000_000;
 
-function hashOfRunbooks(folder: string): string | undefined {
+async function hashOfRunbooks(folder: string): Promise<string | undefined> {
   try {
     const hash = createHash("sha256");
-    for (const name of readdirSync(folder).filter(isCandidate).sort()) {
-      const stats = statSync(join(folder, name));
+    for (const file of (await filesIn(folder, [PARTS_FOLDER])).filter(isCandidate)) {
+      const stats = statSync(file);
       if (!stats.isFile() || stats.size > MAX_BYTES) return undefined;
-      hash.update(`${name}\0${stats.size}\0`).update(readFileSync(join(folder, name)));
+      hash.update(`${relative(folder, file)}\0${stats.size}\0`).update(readFileSync(file));
     }
     return hash.digest("hex");
   } catch {
@@ -180,11 +181,12 @@ function validatedOf({ runbooks, parts = new Map() }: LoadedCatalog): Validated 
   );
 }
 
-function catalogOf(validated: Validated, folder: string): LoadedCatalog {
+function catalogOf(validated: Validated, files: readonly string[]): LoadedCatalog {
   const [runbooks, parts] = [new Map<string, CatalogEntry>(), new Map<string, CatalogEntry>()];
+  const paths = new Map(files.map((file) => [basename(file), file]));
   for (const [name, entry] of validated) {
     const { id } = entry.runbook;
-    (id.endsWith(PART_SUFFIX) ? parts : runbooks).set(id, { ...entry, file: join(folder, name) });
+    (id.endsWith(PART_SUFFIX) ? parts : runbooks).set(id, { ...entry, file: paths.get(name) ?? name });
   }
   return { runbooks, ...(parts.size > 0 && { parts }), broken: [], findings: [] };
 }

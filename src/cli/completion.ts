@@ -1,7 +1,7 @@
 import { readdir } from "node:fs/promises";
 import type { Command } from "commander";
 import type { Config } from "../config/schema.ts";
-import { builtinRunbooks } from "../lib/package/files.ts";
+import { builtinRunbooks } from "../runbook/catalog/layout.ts";
 import { defaultConfigFile } from "./options.ts";
 import type { Env } from "./settings.ts";
 

@@ -12,7 +12,7 @@ import { loadConfig } from "../config/load.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import { formatFinding } from "../lib/finding.ts";
 import type { Logger } from "../lib/logger.ts";
-import { builtinRunbooks } from "../lib/package/files.ts";
+import { builtinRunbooks } from "../runbook/catalog/layout.ts";
 import { mergePolicy, type PolicyRule } from "../vocabulary/vault-policy.ts";
 import { snapshotArchive } from "../sandbox/vault/routes/raft.ts";
 import type { SimulatedCluster } from "../sandbox/vault/simulated-cluster.ts";

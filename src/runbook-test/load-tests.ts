@@ -1,4 +1,4 @@
-import { readdir, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join } from "node:path";
 import { z } from "zod";
 import { registryFor, type Registry } from "../actions/registry.ts";
@@ -8,6 +8,13 @@ import { decodeYaml } from "../lib/document/parse-yaml.ts";
 import { readDocument, unreadableFile } from "../lib/document/read-document.ts";
 import { readText } from "../lib/files/read-text.ts";
 import { formatFinding, type Finding } from "../lib/finding.ts";
+import {
+  isRunbookFile,
+  runbookFolderOf,
+  TEST_FILE_SUFFIX,
+  testFilesOf,
+  testFilesIn,
+} from "../runbook/catalog/layout.ts";
 import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import { compileProgram } from "../runs/runner/compile-program.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
@@ -17,9 +24,6 @@ import { createUsers } from "./users.ts";
 import { readTestFile } from "./read-test-file.ts";
 import type { RunbookTestFile, PreparedTest } from "./test-file.ts";
 import { settingOf } from "./cluster-setting.ts";
-
-/** The part of the name before this is the runbook's id. */
-const TEST_FILE_SUFFIX = ".test.yaml";
 
 export type TestSuite = {
   readonly file: string;
@@ -33,7 +37,7 @@ type LoadedTests = { readonly suites: readonly TestSuite[]; readonly findings: r
 /** `named` overrides a test file's `config`. If neither is given, `fallback` is used if that file exists. */
 type ConfigChoice = { readonly named?: string | undefined; readonly fallback?: string };
 
-/** Loads test files and directories of them, each with the runbook beside it. Never throws: problems are findings. */
+/** Loads test files and directories of them, each with its runbook. Never throws: problems are findings. */
 export async function loadTests(paths: readonly string[], config: ConfigChoice = {}): Promise<LoadedTests> {
   const found = (await Promise.all(paths.map(filesAt))).flat();
   const files = found.flatMap((each) => (typeof each === "string" ? [each] : []));
@@ -50,11 +54,11 @@ export async function loadTests(paths: readonly string[], config: ConfigChoice =
   };
 }
 
+/** The path of a runbook stands for its tests. */
 async function filesAt(path: string): Promise<readonly (string | Finding)[]> {
   try {
-    if (!(await stat(path)).isDirectory()) return [testFileOf(path)];
-    const names = (await readdir(path)).filter((name) => name.endsWith(TEST_FILE_SUFFIX)).sort();
-    return names.map((name) => join(path, name));
+    if (!(await stat(path)).isDirectory()) return isRunbookFile(path) ? await testFilesOf(path) : [path];
+    return await testFilesIn(path);
   } catch (error) {
     return [unreadableFile(path, error)];
   }
@@ -62,14 +66,7 @@ async function filesAt(path: string): Promise<readonly (string | Finding)[]> {
 
 async function folderOf(path: string): Promise<string> {
   const found = await stat(path).catch(() => undefined);
-  return found?.isDirectory() === true ? path : dirname(path);
-}
-
-/** The path of a runbook stands for its test file. */
-function testFileOf(path: string): string {
-  return path.endsWith(TEST_FILE_SUFFIX) || !path.endsWith(".yaml")
-    ? path
-    : path.replace(/[.]yaml$/u, TEST_FILE_SUFFIX);
+  return await runbookFolderOf(found?.isDirectory() === true ? path : dirname(path));
 }
 
 async function loadOne(
@@ -84,7 +81,7 @@ async function loadOne(
   if (!own.ok) return own.findings;
   const declarations = registryFor(own.calls);
   const { runbooks, parts, findings } = await loadWithShipped({
-    directory: dirname(file),
+    directory: await runbookFolderOf(dirname(file)),
     includable,
     declarations,
     only: [`${id}.yaml`],

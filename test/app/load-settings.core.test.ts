@@ -1,7 +1,7 @@
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { describe, expect, it } from "@jest/globals";
 import { catalogSource } from "../../src/app/load-settings.ts";
-import { builtinRunbooks } from "../../src/lib/package/files.ts";
+import { builtinRunbooks } from "../../src/runbook/catalog/layout.ts";
 import { loadSettings } from "./load-settings.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { FEW_RUNBOOKS, writeSettings } from "./settings-files.ts";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { loadRunbooks } from "../../src/app/load-settings.ts";
 import { readRunbooks } from "../../src/app/read-runbooks.ts";
-import { builtinRunbooks } from "../../src/lib/package/files.ts";
+import { builtinRunbooks } from "../../src/runbook/catalog/layout.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { recordingLogger } from "./recording-logger.ts";
 

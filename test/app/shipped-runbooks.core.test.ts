@@ -4,7 +4,7 @@ import { describe, expect, it } from "@jest/globals";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { loadWithShipped } from "../../src/app/load-settings.ts";
 import { createShippedCache } from "../../src/app/shipped-cache.ts";
-import { builtinRunbooks } from "../../src/lib/package/files.ts";
+import { builtinRunbooks } from "../../src/runbook/catalog/layout.ts";
 import { loadCatalog, withIncluded, type CatalogSource } from "../../src/runbook/catalog/load.ts";
 import { inFolder, own } from "../runbook/assembly/folder.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";

@@ -6,6 +6,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { terminalUser } from "../../src/app/system.ts";
 import { attemptId, T0, toAttempted, toGate, toManual } from "../runs/engine/run-specification.ts";
+import { shippedFile } from "../support/shipped-files.ts";
 import { startClusterFiles, type ClusterFiles } from "./cluster-files.ts";
 import { keepRuns } from "./stored-runs.ts";
 import type { Line, CommandResult } from "./lines-process.ts";
@@ -517,7 +518,7 @@ beforeAll(async () => {
   await copyFile(slack.config, join(directory, "slack.yaml"));
   await mkdir(join(directory, "books"));
   for (const name of ["stale-backup.yaml", "stale-backup.test.yaml"])
-    await copyFile(fileURLToPath(new URL(`../../runbooks/${name}`, import.meta.url)), join(directory, "books", name));
+    await copyFile(shippedFile(name), join(directory, "books", name));
   await mkdir(join(directory, "old"));
   await mkdir(join(directory, "no-snapshots"));
   const nodes = files.cluster.nodes.map(({ name, address }) => ({ name, address }));

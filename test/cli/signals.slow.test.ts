@@ -145,7 +145,7 @@ describe("sealwatch serve, when it is stopped while it reads the runbooks", () =
 
 describe("a reader that closes the pipe, as `head` does", () => {
   it("leaves no stack trace, and the exit code of the work", async () => {
-    const runbook = fileURLToPath(new URL("../../runbooks/diagnose.test.yaml", import.meta.url));
+    const runbook = fileURLToPath(new URL("../../runbooks/tests/diagnose.test.yaml", import.meta.url));
     const child = spawn(process.execPath, [PROGRAM, "runbook", "test", runbook], { stdio: ["ignore", "pipe", "pipe"] });
     child.stdout.destroy();
 

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { describe, expect, it } from "@jest/globals";
-import { builtinRunbooks } from "../../src/lib/package/files.ts";
 import { executeTest } from "../../src/runbook-test/execute.ts";
 import { loadTests } from "../../src/runbook-test/load-tests.ts";
 import type { PreparedTest } from "../../src/runbook-test/test-file.ts";
+import { builtinRunbooks } from "../../src/runbook/catalog/layout.ts";
 import { handedOver } from "./hand-over.ts";
 import { watchRealWork } from "./real-work.ts";
 

@@ -48,7 +48,7 @@ describe("slack.command", () => {
   });
 
   it("finds every shipped mention, because each is inline code", () => {
-    const files = globSync(["src/**/*.ts", "runbooks/*.yaml", "alerts/*.rules.yaml"], {
+    const files = globSync(["src/**/*.ts", "runbooks/**/*.yaml", "alerts/*.rules.yaml"], {
       cwd: packageRoot,
       exclude: ["src/demo/**"],
     });

@@ -1,12 +1,11 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { builtinRunbooks } from "../../src/lib/package/files.ts";
+import { readFileSync } from "node:fs";
 import { assemble, type AssembledRunbook } from "../../src/runbook/assembly/assemble.ts";
 import { ownerOf } from "../../src/runbook/assembly/marks.ts";
 import type { RunbookFile } from "../../src/runbook/assembly/sections.ts";
 import { parseFile } from "../../src/runbook/parse.ts";
+import { SHIPPED_FILES, shippedFile } from "./shipped-files.ts";
 
-const names = readdirSync(builtinRunbooks).flatMap((name) => /^.+(?=[.]part[.]yaml$)/u.exec(name)?.[0] ?? []);
+const names = SHIPPED_FILES.flatMap((name) => /^.+(?=[.]part[.]yaml$)/u.exec(name)?.[0] ?? []);
 
 const cache = new Map<string, AssembledRunbook>();
 
@@ -26,7 +25,7 @@ function assembleShipped(id: string): AssembledRunbook {
 }
 
 function parseShipped(id: string): RunbookFile {
-  const file = join(builtinRunbooks, `${id}.yaml`);
+  const file = shippedFile(`${id}.yaml`);
   const parsing = parseFile(file, readFileSync(file, "utf8"));
   if (!parsing.ok || !("written" in parsing.parsed)) throw new Error(`${file} is no runbook`);
   return parsing.parsed;

@@ -3,7 +3,7 @@ import { declarations } from "../../src/app/core.ts";
 import { adviceAction } from "../../src/diagnosis/advice/next-action.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/views/status-view.ts";
-import { builtinRunbooks } from "../../src/lib/package/files.ts";
+import { builtinRunbooks } from "../../src/runbook/catalog/layout.ts";
 import { FORBIDDABLE_REMEDIES, type ForbiddableRemedy } from "../../src/vocabulary/remedy.ts";
 import { loadWithShipped } from "../../src/app/load-settings.ts";
 import { Runbook } from "../../src/runbook/schema.ts";

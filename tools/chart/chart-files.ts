@@ -1,11 +1,12 @@
-import { readdir, readFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { scratchPodGrants } from "../../src/backup/drill/pod/grants.ts";
 import { configJsonSchema } from "../../src/config/schema.ts";
 import { RestoreDrill } from "../../src/config/sections/backup/restore-drill.ts";
-import { builtinRunbooks, packageRoot } from "../../src/lib/package/files.ts";
+import { packageRoot } from "../../src/lib/package/files.ts";
 import type { WrittenRunbook } from "../../src/runbook/assembly/written.ts";
+import { builtinRunbooks, filesIn, isRunbookFile, PARTS_FOLDER } from "../../src/runbook/catalog/layout.ts";
 import { parseFile } from "../../src/runbook/parse.ts";
 import { alertmanagerData } from "./alertmanager.ts";
 import { kubernetesNeedsData } from "./kubernetes-needs.ts";
@@ -33,12 +34,12 @@ export async function chartFiles(alertmanagerExample: string): Promise<readonly 
 }
 
 async function readShippedFiles(): Promise<readonly WrittenRunbook[]> {
-  const names = (await readdir(builtinRunbooks)).filter((name) => /(?<![.]test)[.]yaml$/u.test(name)).toSorted();
+  const files = (await filesIn(builtinRunbooks, [PARTS_FOLDER])).filter(isRunbookFile);
   return await Promise.all(
-    names.map(async (name) => {
-      const parsing = parseFile(name, await readFile(join(builtinRunbooks, name), "utf8"));
+    files.map(async (file) => {
+      const parsing = parseFile(file, await readFile(file, "utf8"));
       if (parsing.ok && "written" in parsing.parsed) return parsing.parsed.written;
-      throw new Error(`cannot read runbooks/${name} as a runbook or a part; check it with \`sealwatch runbook lint\``);
+      throw new Error(`cannot read ${file} as a runbook or a part; check it with \`sealwatch runbook lint\``);
     }),
   );
 }

@@ -6,7 +6,8 @@ import { loadWithShipped } from "../../app/load-settings.ts";
 import type { Call } from "../../config/sections/calls.ts";
 import { unreadableFile } from "../../lib/document/read-document.ts";
 import type { Finding } from "../../lib/finding.ts";
-import { builtinRunbooks, packageVersion } from "../../lib/package/files.ts";
+import { packageVersion } from "../../lib/package/files.ts";
+import { builtinRunbooks, filesIn, isPartFile, PARTS_FOLDER, runbookFolderOf } from "../../runbook/catalog/layout.ts";
 import { ownText } from "../../runbook/catalog/lint-files.ts";
 import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
 import { rules } from "../../runbook/lint.ts";
@@ -52,7 +53,7 @@ export async function runbookLint(
 
 /** Says which files would replace a shipped runbook, or one of an earlier path, in `runbooks.directories`. */
 async function replacements(loaded: readonly Pick<LoadedCatalog, "runbooks">[]): Promise<readonly string[]> {
-  const used = new Map((await readdir(builtinRunbooks)).map((name) => [name, join(builtinRunbooks, name)]));
+  const used = new Map((await filesIn(builtinRunbooks, [PARTS_FOLDER])).map((file) => [basename(file), file]));
   const lines: string[] = [];
   for (const { file, extends: base } of loaded.flatMap(({ runbooks }) => [...runbooks.values()])) {
     const earlier = used.get(basename(file));
@@ -75,9 +76,13 @@ async function groupByDirectory(paths: readonly string[]): Promise<readonly Lint
       (stats) => stats.isDirectory(),
       () => false,
     );
-    const directory = dirname(path);
-    if (isDirectory) targets.push({ directory: path, only: undefined });
-    else files.getOrInsert(directory, []).push(basename(path));
+    const directory = isDirectory ? path : dirname(path);
+    // A part is linted in the folder above its `parts/`, where the runbook of a section is.
+    const folder = isDirectory || isPartFile(path) ? await runbookFolderOf(directory) : directory;
+    const parts = isDirectory && folder !== directory ? (await readdir(path)).filter(isPartFile) : [];
+    if (!isDirectory) files.getOrInsert(folder, []).push(basename(path));
+    else if (parts.length > 0) files.getOrInsert(folder, []).push(...parts);
+    else targets.push({ directory, only: undefined });
   }
   return [...targets, ...[...files].map(([directory, only]) => ({ directory, only }))];
 }
@@ -94,7 +99,8 @@ async function load(
   const all = [...findings, ...strange];
   if (runbooks.size + all.length > 0) return { runbooks, findings: all };
   const where = only === undefined ? directory : join(directory, only[0] ?? "");
-  const message = "there is no runbook here: no *.yaml other than *.test.yaml; subdirectories are not searched";
+  const message =
+    "there is no runbook here: no *.yaml other than *.test.yaml; subdirectories other than parts/ are not searched";
   return { runbooks, findings: [{ file: where, line: 1, column: 1, rule: "no-runbook", message }] };
 }
 

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { registryFor } from "../../actions/registry.ts";
 import { catalogSource, loadWithShipped } from "../../app/load-settings.ts";
-import { builtinRunbooks } from "../../lib/package/files.ts";
+import { builtinRunbooks } from "../../runbook/catalog/layout.ts";
 import type { CatalogSource } from "../../runbook/catalog/load.ts";
 import { searchRunbooks, usualFirst } from "../../runbook/request/search.ts";
 import { table, EXIT, reportFindings, type Io } from "../io.ts";

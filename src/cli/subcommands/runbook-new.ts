@@ -3,9 +3,9 @@ import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { registryFor } from "../../actions/registry.ts";
 import type { Call } from "../../config/sections/calls.ts";
+import { builtinRunbooks, TEST_FILE_SUFFIX, TESTS_FOLDER } from "../../runbook/catalog/layout.ts";
 import { gateDemand } from "../../vocabulary/danger.ts";
 import { toFailure } from "../../lib/failure.ts";
-import { builtinRunbooks } from "../../lib/package/files.ts";
 import { plain } from "../../lib/plain-text.ts";
 import { findSecret } from "../../lib/secret.ts";
 import { shellWord } from "../../lib/shell-word.ts";
@@ -128,7 +128,7 @@ async function askAction(session: Interview): Promise<ActionTask> {
     action,
     starter,
     approvals: Number(approvals),
-    ...(call && { config: relative(flags.directory, own.config) }),
+    ...(call && { config: relative(testFolderOf(flags.directory), own.config) }),
   };
 }
 
@@ -222,8 +222,14 @@ function whyNot(given: string, question: Question): string | undefined {
   return secret === undefined ? question.whyNot?.(given) : `looks like a ${secret}, which no runbook may hold`;
 }
 
+/** A new test goes into `tests/` if the folder has one, and otherwise beside its runbook. */
+function testFolderOf(directory: string): string {
+  const below = join(directory, TESTS_FOLDER);
+  return existsSync(`${below}/`) ? below : directory;
+}
+
 function filesOf(directory: string, id: string): readonly [runbook: string, test: string] {
-  return [join(directory, `${id}.yaml`), join(directory, `${id}.test.yaml`)];
+  return [join(directory, `${id}.yaml`), join(testFolderOf(directory), `${id}${TEST_FILE_SUFFIX}`)];
 }
 
 /** Writes both files or neither. `wx` protects a file that appeared while the person was answering. */

@@ -3,7 +3,7 @@ import { basename, dirname } from "node:path";
 import { registryFor } from "../../actions/registry.ts";
 import { catalogSource, loadWithShipped } from "../../app/load-settings.ts";
 import { suggestion } from "../../lib/nearest.ts";
-import { builtinRunbooks } from "../../lib/package/files.ts";
+import { builtinRunbooks, runbookFolderOf } from "../../runbook/catalog/layout.ts";
 import type { CatalogEntry, CatalogSource } from "../../runbook/catalog/load.ts";
 import type { Declarations } from "../../runbook/scope.ts";
 import type { Summaries } from "../../runs/engine/flow-text.ts";
@@ -40,7 +40,8 @@ export async function runbookShow(io: Io, env: Env, name: string, options: ShowO
 
 async function loadFile(io: Io, path: string, declarations: Declarations): Promise<CatalogEntry | undefined> {
   const file = basename(path).replace(/[.]test[.]yaml$/u, ".yaml");
-  const loaded = await loadWithShipped({ directory: dirname(path), declarations, only: [file] });
+  const directory = await runbookFolderOf(dirname(path));
+  const loaded = await loadWithShipped({ directory, declarations, only: [file] });
   const [entry] = loaded.runbooks.values();
   reportFindings(io, loaded.findings, false);
   if (entry === undefined && loaded.findings.length === 0)

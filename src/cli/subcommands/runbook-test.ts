@@ -1,8 +1,8 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { suggestion } from "../../lib/nearest.ts";
-import { builtinRunbooks } from "../../lib/package/files.ts";
 import { loadTests, type TestSuite } from "../../runbook-test/load-tests.ts";
 import { formatCoverage, runSuite, formatTestResult, type SuiteResult } from "../../runbook-test/run-suite.ts";
+import { builtinRunbooks } from "../../runbook/catalog/layout.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
 
 export type RunbookTestOptions = {

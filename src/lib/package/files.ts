@@ -10,9 +10,6 @@ import { pathToFileURL } from "node:url";
 /** The folder that holds `package.json`, `runbooks/` and `alerts/`. */
 export const packageRoot = folderOfManifest(import.meta.dirname);
 
-/** The runbooks that sealwatch ships. */
-export const builtinRunbooks = join(packageRoot, "runbooks");
-
 /** Where a checkout or an installation keeps what it can compute again. It is removed with the package. */
 export const cacheFolder = join(packageRoot, "node_modules", ".cache", "sealwatch");
 

@@ -1,11 +1,11 @@
-import { dirname, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { sortFindings, unreadableFile } from "../../lib/document/read-document.ts";
 import type { Finding } from "../../lib/finding.ts";
-import { builtinRunbooks } from "../../lib/package/files.ts";
 import type { BrokenRunbook } from "../broken-runbook.ts";
 import type { Runbook } from "../schema.ts";
 import type { Declarations } from "../scope.ts";
-import { isRunbookFile, listFolders, type Folder, type Folders, type Listing } from "./folders.ts";
+import { listFolders, type Folder, type Folders, type ListedFile, type Listing } from "./folders.ts";
+import { builtinRunbooks, isPartFile, isRunbookFile, PARTS_FOLDER } from "./layout.ts";
 import { createFileLinter, filesBehind, type FileLinter, type LintedRunbook, type Validated } from "./lint-files.ts";
 import { atStart, INHERITED, ownerOfFile, partFile, readFiles, type Files, type ReadFile } from "./read-files.ts";
 
@@ -57,8 +57,9 @@ export type CatalogSource = Folders & {
 };
 
 /**
- * Loads every `*.yaml` of the folders except `*.test.yaml`. A broken file still replaces that of an earlier folder: the
- * team replaced it for a reason, which may be a stricter gate. Never throws: an unreadable file is a finding.
+ * Loads every `*.yaml` of the folders except `*.test.yaml`, and their `parts/`. A broken file still replaces that of an
+ * earlier folder: the team replaced it for a reason, which may be a stricter gate. Never throws: an unreadable file is
+ * a finding.
  */
 export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog> {
   const { only, readText } = source;
@@ -71,16 +72,21 @@ export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog>
   const locationsOf = (name: string): FileLocations =>
     findLocations(name, listing, source.directory, names.includes(name) && !adapted.includes(name));
   // With `only`, the file that cannot be read already reveals an unreadable `directory`.
-  const broken = listing.unreadable.filter(({ layer }) => only === undefined || layer > 0).map(unreadableFolder);
+  const broken = listing.unreadable
+    .filter(({ path }) => only === undefined || path !== source.directory)
+    .map(unreadableFolder);
+  if (only === undefined) broken.push(...listing.misplaced.map(misplacedFile));
   for (const name of names) if (name.endsWith(".yml")) broken.push(otherEnding(locationsOf(name)[0].file, name));
   const given = names.filter((name) => isRunbookFile(name) && !name.startsWith("."));
   const wanted = [...new Set(given.map((name) => lintedThrough(name, listing) ?? name))];
   const filesNamed = (name: string): readonly string[] => locationsOf(name).map(({ file }) => file);
+  const duplicateOf = (file: string): string | undefined =>
+    listing.holding(basename(file)).find((each) => each.file === file)?.duplicate;
   const reused = untouched(source.shipped ?? new Map(), (name) => isShipped(locationsOf(name)[0].file));
   // A part is assembled anew for each runbook that uses it, so it is read even if it need not be linted.
-  const known = listing.all.filter((name) => !reused.has(name) || isPart(name));
+  const known = listing.all.filter((name) => !reused.has(name) || isPartFile(name));
   const unread = wanted.filter((name) => !reused.has(name));
-  const files = await readFiles(unread, { known, filesNamed, readText });
+  const files = await readFiles(unread, { known, filesNamed, duplicateOf, readText });
   const lint = createFileLinter(files, { ...source, reused }, listing.all.filter(isRunbookFile));
   const hasShipped = (name: string): boolean => reused.has(name) || isReadFromShipped(files.get(name));
   const [runbooks, parts] = [new Map<string, CatalogEntry>(), new Map<string, CatalogEntry>()];
@@ -90,7 +96,7 @@ export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog>
       ...locationOf(locations, files.get(name)),
       ...shippedIn(lint(name), locations[0].file, hasShipped),
     };
-    const findings = addRunbook(name, location, lint, isPart(name) ? parts : runbooks);
+    const findings = addRunbook(name, location, lint, isPartFile(name) ? parts : runbooks);
     if (findings.length > 0) broken.push({ ...namesOf(name, files), ...locations[0], findings });
   }
   const findings = sortFindings(broken.flatMap((each) => each.findings));
@@ -101,10 +107,6 @@ export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog>
 function lintedThrough(name: string, { all }: Listing): string | undefined {
   const owner = ownerOfFile(name);
   return owner && [`${owner}.yaml`, partFile(owner)].find((file) => all.includes(file));
-}
-
-function isPart(name: string): boolean {
-  return name.endsWith(partFile(""));
 }
 
 /** The shipped runbooks of which no file is replaced or extended. */
@@ -121,13 +123,12 @@ type FileLocations = readonly [FileLocation, ...FileLocation[]];
 /** A file that is loaded in its own right (`isWanted`) never comes from a folder that only supplies includes. */
 function findLocations(name: string, listing: Listing, directory: string, isWanted: boolean): FileLocations {
   const holding = listing.holding(name);
-  const [folder = { path: directory, layer: 0 }, earlier] = holding.filter(({ layer }) => layer >= 0 || !isWanted);
-  const locationIn = ({ path, layer }: Folder): FileLocation => ({
-    file: join(path, name),
-    ...(layer > 0 && { layer }),
-  });
-  const top = { ...locationIn(folder), ...(earlier !== undefined && { replaces: join(earlier.path, name) }) };
-  return [top, ...holding.filter((each) => each !== folder).map(locationIn)];
+  const [listed = { file: join(directory, name), layer: 0 }, earlier] = holding.filter(
+    ({ layer }) => layer >= 0 || !isWanted,
+  );
+  const locationIn = ({ file, layer }: ListedFile): FileLocation => ({ file, ...(layer > 0 && { layer }) });
+  const top = { ...locationIn(listed), ...(earlier !== undefined && { replaces: earlier.file }) };
+  return [top, ...holding.filter((each) => each !== listed).map(locationIn)];
 }
 
 function locationOf([top, ...below]: FileLocations, read: ReadFile | undefined): FileLocation {
@@ -150,7 +151,7 @@ function isReadFromShipped(read: ReadFile | undefined): boolean {
 }
 
 export function isShipped(file: string): boolean {
-  return resolve(dirname(file)) === resolve(builtinRunbooks);
+  return [builtinRunbooks, join(builtinRunbooks, PARTS_FOLDER)].includes(resolve(dirname(file)));
 }
 
 function unreadableFolder({ path, layer, error }: Folder & { readonly error: unknown }): BrokenRunbook {
@@ -167,6 +168,11 @@ function otherEnding(file: string, name: string): BrokenRunbook {
   const id = name.slice(0, -".yml".length);
   const finding = atStart(file, "file-name", `is not read; call it ${id}.yaml`);
   return { id, file, alerts: [], findings: [finding] };
+}
+
+function misplacedFile(file: string): BrokenRunbook {
+  const message = "is not read; call a part NAME.part.yaml, and move a runbook to the folder above";
+  return { id: basename(file), file, alerts: [], findings: [atStart(file, "file-name", message)] };
 }
 
 function namesOf(name: string, files: Files): Pick<BrokenRunbook, "id" | "alerts"> {

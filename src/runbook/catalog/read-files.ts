@@ -30,10 +30,15 @@ type FileSource = {
   readonly known: readonly string[];
   /** The files with this name, in order of precedence. */
   readonly filesNamed: (name: string) => readonly string[];
+  /** A file of the same name in the `parts/` beside this one. */
+  readonly duplicateOf: (file: string) => string | undefined;
   readonly readText: ReadText | undefined;
 };
 
 type ReadText = (file: string) => Promise<string>;
+
+/** Gives a file's text, or why it cannot be used. */
+type ReadOrRefuse = (file: string) => Promise<string | Finding>;
 
 /**
  * The steps that a team adds to `no-leader` at `before-recovery` guard the recovery with `peers.json`. So every runbook
@@ -44,12 +49,18 @@ export const INHERITED = { from: "no-leader.yaml", point: "before-recovery", par
 /** Reads and parses the wanted files and those that they include or use, each once. Never throws. */
 export async function readFiles(
   wanted: readonly string[],
-  { known, filesNamed, readText = readBounded }: FileSource,
+  { known, filesNamed, duplicateOf, readText = readBounded }: FileSource,
 ): Promise<Files> {
+  const textOf: ReadOrRefuse = async (file) => {
+    const duplicate = duplicateOf(file);
+    return duplicate === undefined
+      ? await readText(file).catch((error: unknown) => unreadableFile(file, error))
+      : atStart(file, "duplicate-runbook", `has the same name as ${duplicate}; delete or rename one of them`);
+  };
   const files = new Map<string, ReadFile>();
   const names = new Set(wanted);
   for (const name of names) {
-    const read = await readLayers(name, filesNamed(name), readText);
+    const read = await readLayers(name, filesNamed(name), textOf);
     files.set(name, read);
     if (name === INHERITED.part && filesNamed(INHERITED.from).length > 1) names.add(INHERITED.from);
     for (const needed of entriesOf(read).flatMap(filesNeededBy)) if (known.includes(needed)) names.add(needed);
@@ -86,20 +97,20 @@ export function atStart(file: string, rule: string, message: string): Finding {
 async function readLayers(
   name: string,
   [file = name, ...below]: readonly string[],
-  readText: ReadText,
+  textOf: ReadOrRefuse,
 ): Promise<ReadFile> {
   const refuse = (finding: Finding): RejectedFile => ({
     ok: false,
     findings: [finding],
     names: { id: undefined, alerts: [] },
   });
-  const text = await readText(file).catch((error: unknown) => unreadableFile(file, error));
+  const text = await textOf(file);
   if (typeof text !== "string") return refuse(text);
   const parsing = parseFile(file, text);
   if (!parsing.ok) {
     const names = namesIn(file, text);
     // An extension names neither id nor alerts, and the cards of the runbook's alerts must still say that it is broken.
-    const base = names.id === undefined && below.length > 0 ? await readLayers(name, below, readText) : undefined;
+    const base = names.id === undefined && below.length > 0 ? await readLayers(name, below, textOf) : undefined;
     return { ...parsing, names: base?.ok === true ? base.parsed.written : names, source: { file, text } };
   }
   const { parsed } = parsing;
@@ -111,7 +122,7 @@ async function readLayers(
     const message = `cannot extend "${id}": no such runbook is shipped or in an earlier folder; check its id`;
     return refuse(atStart(file, "unknown-runbook", message));
   }
-  const base = await readLayers(name, below, readText);
+  const base = await readLayers(name, below, textOf);
   return base.ok ? { ...base, extensions: [...base.extensions, parsed] } : base;
 }
 

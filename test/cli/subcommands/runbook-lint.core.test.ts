@@ -50,7 +50,10 @@ describe("sealwatch runbook lint", () => {
     await writeFile(join(directory, "one.test.yaml"), "runbook: one\ntests: []\n");
     await writeFile(join(directory, "notes.txt"), "hello");
     for (const [path, says] of [
-      [directory, "there is no runbook here: no *.yaml other than *.test.yaml; subdirectories are not searched"],
+      [
+        directory,
+        "there is no runbook here: no *.yaml other than *.test.yaml; subdirectories other than parts/ are not searched",
+      ],
       [join(directory, "taem"), "cannot be read (ENOENT)"],
       [join(directory, "notes.txt"), "is not a runbook; a runbook's file is named <id>.yaml"],
       [join(directory, "one.test.yaml"), "there is no runbook here"],

@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { stringify } from "yaml";
 import { actions, checks } from "../../../src/actions/registry.ts";
-import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { loadTests } from "../../../src/runbook-test/load-tests.ts";
 import { runSuite } from "../../../src/runbook-test/run-suite.ts";
 import { loadWithShipped } from "../../../src/app/load-settings.ts";
+import { builtinRunbooks } from "../../../src/runbook/catalog/layout.ts";
 import type { LoadedCatalog } from "../../../src/runbook/catalog/load.ts";
 
 /** Texts by the names of their files, without `.yaml`. */

@@ -69,7 +69,7 @@ it("lets a team replace one section of a shipped runbook", async () => {
 });
 
 it("plays a team's test of a shipped runbook with the team's section", async () => {
-  const shipped = readFileSync("runbooks/emergency-seal.seal.part.yaml", "utf8");
+  const shipped = readFileSync("runbooks/parts/emergency-seal.seal.part.yaml", "utf8");
   const section = shipped.replace("do: vault.seal-cluster", "$&\n    gate: { groups: [security] }");
   const test = {
     inputs: { reason: "a token has leaked" },

@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { declarations } from "../../../src/app/core.ts";
 import { loadWithShipped } from "../../../src/app/load-settings.ts";
 import { Access } from "../../../src/config/sections/access.ts";
-import { builtinRunbooks } from "../../../src/lib/package/files.ts";
+import { builtinRunbooks } from "../../../src/runbook/catalog/layout.ts";
 import { warnAtStart } from "../../../src/runs/engine/approver-shortage.ts";
 
 const { runbooks } = await loadWithShipped({ directory: builtinRunbooks, declarations });

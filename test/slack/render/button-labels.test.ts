@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { expect, it } from "@jest/globals";
-import { builtinRunbooks } from "../../../src/lib/package/files.ts";
+import { builtinRunbooks } from "../../../src/runbook/catalog/layout.ts";
 import { optionsOf, readInputText, valueHint } from "../../../src/runbook/input-value.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
 import { describeValidAnswers } from "../../../src/runs/engine/view.ts";

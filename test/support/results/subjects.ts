@@ -3,7 +3,8 @@ import { execFile } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import { promisify } from "node:util";
-import { builtinRunbooks, packageRoot } from "../../../src/lib/package/files.ts";
+import { packageRoot } from "../../../src/lib/package/files.ts";
+import { builtinRunbooks } from "../../../src/runbook/catalog/layout.ts";
 
 export const JEST = join(packageRoot, "node_modules/jest/bin/jest.js");
 

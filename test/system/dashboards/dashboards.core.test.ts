@@ -4,8 +4,8 @@ import { metricsSections } from "../../../src/app/metric-sections.ts";
 import { NODE_STATES } from "../../../src/diagnosis/observation/probe-nodes.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../../../src/exporter/registry.ts";
-import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { loadWithShipped } from "../../../src/app/load-settings.ts";
+import { builtinRunbooks } from "../../../src/runbook/catalog/layout.ts";
 import { BOARDS, display, PANELS } from "./grafana.ts";
 
 const QUERIES = [

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
@@ -8,8 +8,8 @@ import { loadRunbooks } from "../../../src/app/load-settings.ts";
 import { kubernetesGrants } from "../../../src/cli/kubernetes-policy.ts";
 import { Config } from "../../../src/config/schema.ts";
 import type { Grant } from "../../../src/vocabulary/kubernetes-role.ts";
-import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { describeWith } from "../../support/real.ts";
+import { SHIPPED_FILES, shippedFile } from "../../support/shipped-files.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { cluster, render, type Rendered } from "./render.ts";
 
@@ -71,7 +71,7 @@ function runbook(id: string, steps: readonly object[], more: object = {}): Recor
   return { [`${id}.yaml`]: stringify({ id, title: "Ours", ...words, inputs, steps: titled, ...more }) };
 }
 
-const shipped = (name: string) => readFileSync(join(builtinRunbooks, name), "utf8");
+const shipped = (name: string) => readFileSync(shippedFile(name), "utf8");
 
 const selfHealing = ["argocd", "flux-helm-release", "flux-kustomization", "operator"].map((kind) => ({
   kind,
@@ -252,8 +252,7 @@ describeWith(["helm"], "the chart's Roles", () => {
   });
 
   it("are the same for copies of all shipped files, which Helm's stricter YAML parser must read", async () => {
-    const names = readdirSync(builtinRunbooks).filter((name) => /(?<![.]test)[.]yaml$/u.test(name));
-    const extra = Object.fromEntries(names.map((name) => [name, shipped(name)]));
+    const extra = Object.fromEntries(SHIPPED_FILES.map((name) => [name, shipped(name)]));
 
     const copied = await render(values([cluster({ kubernetes })], { builtin: false, extra }));
 

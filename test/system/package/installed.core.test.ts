@@ -178,7 +178,7 @@ describe("the package:", () => {
       await serve(installed);
       const runbooks = join(folder, "node_modules", "sealwatch", "runbooks");
       await sealwatch(installed, "runbook", "lint", runbooks);
-      await sealwatch(installed, "runbook", "test", join(runbooks, "stale-backup.test.yaml"));
+      await sealwatch(installed, "runbook", "test", join(runbooks, "stale-backup.yaml"));
       if (line === "26.0") await sealwatch(installed, "demo", "--tour");
     });
   it("docs says that it needs a checkout", async () => {

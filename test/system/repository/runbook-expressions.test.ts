@@ -1,12 +1,11 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import type { ASTNode } from "@marcbachmann/cel-js";
 import { parse } from "yaml";
-import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { EXPRESSIONS } from "../../../src/runbook/assembly/use-part.ts";
 import { splitTemplate } from "../../../src/runbook/expression/split-template.ts";
 import { parseTree, visitTree } from "../../../src/runbook/expression/syntax-tree.ts";
+import { SHIPPED_FILES, shippedFile } from "../../support/shipped-files.ts";
 
 const MAX_IN_STEP = 3;
 /** A name says what its expression means. */
@@ -44,9 +43,8 @@ describe("the expressions of the shipped runbooks", () => {
   );
 
   it("are simple, or split into names", () => {
-    const files = readdirSync(builtinRunbooks).filter((name) => /(?<!\.test)\.yaml$/u.test(name));
-    const complex = files.flatMap((file) => {
-      const { names = {}, ...rest } = parse(readFileSync(join(builtinRunbooks, file), "utf8")) as {
+    const complex = SHIPPED_FILES.flatMap((file) => {
+      const { names = {}, ...rest } = parse(readFileSync(shippedFile(file), "utf8")) as {
         names?: Record<string, string>;
       };
       return [

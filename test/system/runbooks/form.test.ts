@@ -1,18 +1,17 @@
 /* The shipped runbooks are meant to be read and copied. These tests hold their files and pages to that. */
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import { parse } from "yaml";
 import { declarations } from "../../../src/app/core.ts";
 import { loadWithShipped } from "../../../src/app/load-settings.ts";
 import { renderProcedure } from "../../../src/cli/runbook/render-procedure.ts";
-import { builtinRunbooks } from "../../../src/lib/package/files.ts";
+import { builtinRunbooks } from "../../../src/runbook/catalog/layout.ts";
 import { procedureOf, type ProcedureStep } from "../../../src/runs/procedure/procedure.ts";
+import { SHIPPED_FILES, shippedFile } from "../../support/shipped-files.ts";
 
 const MAIN = ["sealed-node", "no-leader", "high-latency", "emergency-seal", "upgrade"];
 
-const files = readdirSync(builtinRunbooks).filter((name) => !name.endsWith(".test.yaml"));
-const read = (name: string) => readFileSync(join(builtinRunbooks, name), "utf8");
+const read = (name: string) => readFileSync(shippedFile(name), "utf8");
 const linesOf = (name: string) => read(name).trimEnd().split("\n").length;
 const depthOf = ({ steps }) => (steps === undefined ? 0 : 1 + Math.max(...steps.map(depthOf)));
 const flat = (steps: readonly ProcedureStep[]) => steps.flatMap((step) => [step, ...flat(step.steps)]);
@@ -36,16 +35,16 @@ describe.each(MAIN)("the main runbook %s", (id) => {
 });
 
 it("has no part of more than 250 lines", () => {
-  expect(files.filter((name) => name.endsWith(".part.yaml") && linesOf(name) > 250)).toEqual([]);
+  expect(SHIPPED_FILES.filter((name) => name.endsWith(".part.yaml") && linesOf(name) > 250)).toEqual([]);
 });
 
 it("has the steps before the names in every file, and reads no stop's result by hand", () => {
-  expect(files.filter((name) => /^names:[^]*^steps:/mu.test(read(name)))).toEqual([]);
-  expect(files.filter((name) => read(name).includes("stopped.orValue"))).toEqual([]);
+  expect(SHIPPED_FILES.filter((name) => /^names:[^]*^steps:/mu.test(read(name)))).toEqual([]);
+  expect(SHIPPED_FILES.filter((name) => read(name).includes("stopped.orValue"))).toEqual([]);
 });
 
 it("uses every section", () => {
-  const sections = files.flatMap((name) => /^([^.]+[.][^.]+)[.]part[.]yaml$/u.exec(name)?.[1] ?? []);
+  const sections = SHIPPED_FILES.flatMap((name) => /^([^.]+[.][^.]+)[.]part[.]yaml$/u.exec(name)?.[1] ?? []);
   const texts = [...runbooks.values()].map(({ text }) => text).join("\n");
 
   expect(sections.length).toBeGreaterThan(10);

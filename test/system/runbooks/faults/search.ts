@@ -1,11 +1,10 @@
 import type { Marks } from "../../../../src/runbook/assembly/marks.ts";
-import { join } from "node:path";
-import { builtinRunbooks } from "../../../../src/lib/package/files.ts";
 import { loadTests } from "../../../../src/runbook-test/load-tests.ts";
 import type { PreparedTest } from "../../../../src/runbook-test/test-file.ts";
 import { definitionPath } from "../../../../src/runbook/steps.ts";
 import { compileProgram } from "../../../../src/runs/runner/compile-program.ts";
 import { createDice } from "../../../support/dice.ts";
+import { shippedFile } from "../../../support/shipped-files.ts";
 import { faultScenariosOf, runFaultScenario, waitsIn } from "./fault-scenario.ts";
 
 /**
@@ -13,7 +12,7 @@ import { faultScenariosOf, runFaultScenario, waitsIn } from "./fault-scenario.ts
  * simulator shows such a node as stopped.
  */
 export async function testsOf(id: string): Promise<readonly PreparedTest[]> {
-  const { suites } = await loadTests([join(builtinRunbooks, `${id}.yaml`)]);
+  const { suites } = await loadTests([shippedFile(`${id}.yaml`)]);
   const rank = ({ test }: PreparedTest): number => Number(test.expect.outcome !== "resolved");
   return suites
     .flatMap(({ tests }) => tests)

@@ -1,19 +1,18 @@
-import { readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
-import { builtinRunbooks } from "../../../../src/lib/package/files.ts";
 import { executeTest } from "../../../../src/runbook-test/execute.ts";
 import { loadTests, type TestSuite } from "../../../../src/runbook-test/load-tests.ts";
 import { crashAt, runSuite, type TestFailure } from "../../../../src/runbook-test/run-suite.ts";
 import { watchRealWork } from "../../../runbook-test/real-work.ts";
 import { RUNBOOKS } from "../../../support/results/subjects.ts";
+import { SHIPPED_FILES, shippedFile } from "../../../support/shipped-files.ts";
 import { crashedSteps, ownSteps, planCrashes, type CrashKinds, type Scenario } from "./crash-plan.ts";
 
 /** Listed by runbook and not by test file, so that a runbook without tests fails. Its tests cover its sections. */
 export const SHIPPED = [
   ...RUNBOOKS.map((id) => `${id}.yaml`),
-  ...readdirSync(builtinRunbooks).filter((name) => /^[^.]+[.]part[.]yaml$/u.test(name)),
-].map((name) => join(builtinRunbooks, name));
+  ...SHIPPED_FILES.filter((name) => /^[^.]+[.]part[.]yaml$/u.test(name)),
+].map(shippedFile);
 export const FIXTURES = ["every-action", "hand-over"].map((id) =>
   join(import.meta.dirname, `../../../fixtures/runbook-test/${id}.yaml`),
 );

@@ -1,9 +1,10 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it, jest } from "@jest/globals";
-import { builtinRunbooks } from "../../../../src/lib/package/files.ts";
+import { builtinRunbooks } from "../../../../src/runbook/catalog/layout.ts";
 import { RECOVERY_RUNBOOKS } from "../../../../src/vocabulary/recovery-runbook.ts";
 import { loadTests } from "../../../../src/runbook-test/load-tests.ts";
+import { shippedFile } from "../../../support/shipped-files.ts";
 import { temporaryDirectory } from "../../../support/temporary-directory.ts";
 import { compareEntrances, everySetting, findDisagreements, otherSettings } from "./entrances.ts";
 
@@ -31,7 +32,7 @@ describe("every entrance begins with the action of status (P13)", () => {
   it('catches a runbook that asks "gone for good?" before a start', async () => {
     await using directory = await temporaryDirectory();
     for (const file of ["lost-peer.yaml", "lost-peer.test.yaml"]) {
-      const text = await readFile(join(builtinRunbooks, file), "utf8");
+      const text = await readFile(shippedFile(file), "utf8");
       await writeFile(join(directory.path, file), text.replace(/suspects: '.*'/u, "suspects: node"));
     }
     const planted = await loadTests([directory.path]);

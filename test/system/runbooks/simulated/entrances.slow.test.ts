@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
-import { builtinRunbooks } from "../../../../src/lib/package/files.ts";
 import { loadTests } from "../../../../src/runbook-test/load-tests.ts";
+import { builtinRunbooks } from "../../../../src/runbook/catalog/layout.ts";
 import { compareEntrances, everySetting } from "./entrances.ts";
 
 jest.setTimeout(900_000);

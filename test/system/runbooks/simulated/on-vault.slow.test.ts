@@ -1,8 +1,8 @@
 import { describe, expect, it, jest } from "@jest/globals";
-import { builtinRunbooks } from "../../../../src/lib/package/files.ts";
 import { loadTests, type TestSuite } from "../../../../src/runbook-test/load-tests.ts";
 import { runSuite } from "../../../../src/runbook-test/run-suite.ts";
 import type { PreparedTest } from "../../../../src/runbook-test/test-file.ts";
+import { builtinRunbooks } from "../../../../src/runbook/catalog/layout.ts";
 
 jest.setTimeout(1_800_000);
 
