@@ -41,6 +41,9 @@ const shared = ["lib", "vocabulary", "redaction"];
 /** The core decides and never does: no `node:*`, and not even the types of the parts outside it. */
 const core = [...shared, "lib/document", "runbook/expression", "runbook", "people/access", "runs/engine"];
 
+/** Small packages without I/O, which every part may use. */
+const utilities = ["fastest-levenshtein", "p-map", "tiny-lru"];
+
 const pure = (imports, packages = []) => ({ imports, packages, io: false });
 const edge = (imports, packages = []) => ({ imports, packages, io: true });
 
@@ -237,7 +240,10 @@ const packagesOf = (part) =>
   rule(
     `packages-of-${part}`,
     { path: filesOf(part) },
-    { dependencyTypes: npm, pathNot: `node_modules/(${[...parts[part].packages.map(escaped), "@types"].join("|")})/` },
+    {
+      dependencyTypes: npm,
+      pathNot: `node_modules/(${[...parts[part].packages.map(escaped), ...utilities, "@types"].join("|")})/`,
+    },
     `${part} may use these packages: ${listed(parts[part].packages)}. Each driver has one home; ask it for a port.`,
   );
 

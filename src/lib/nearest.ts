@@ -1,3 +1,5 @@
+import { distance as editDistance } from "fastest-levenshtein";
+
 /**
  * Finds the known name that a person most likely meant, or undefined when none is near (distance above a third of the
  * length).
@@ -30,17 +32,4 @@ export function isTypo(typed: string, word: string): boolean {
   if (distance === 2 && letters(typed) === letters(word)) return true;
   if (typed[0] !== word[0]) return distance === 1 && word.length >= 6;
   return distance <= (Math.min(typed.length, word.length) >= 8 ? 2 : 1);
-}
-
-function editDistance(left: string, right: string): number {
-  let previous = Array.from({ length: right.length + 1 }, (_, index) => index);
-  for (let row = 1; row <= left.length; row++) {
-    const current = [row];
-    for (let column = 1; column <= right.length; column++) {
-      const substitution = (previous[column - 1] ?? 0) + (left[row - 1] === right[column - 1] ? 0 : 1);
-      current.push(Math.min(substitution, (previous[column] ?? 0) + 1, (current[column - 1] ?? 0) + 1));
-    }
-    previous = current;
-  }
-  return previous[right.length] ?? 0;
 }
