@@ -1,3 +1,4 @@
+import { lru } from "tiny-lru";
 import { backupTime, isScheduled, mayBeUnfinished } from "../vocabulary/backups.ts";
 import { formatBytes } from "../lib/bytes.ts";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
@@ -120,7 +121,7 @@ type Reader = Pick<Verifier, "known" | "read" | "usage"> & {
 function createReader(options: VerifierOptions, corrupt: CorruptMemory, stop: AbortSignal): Reader {
   const { budgetBytes, clock } = options;
   const budget = createBudget(budgetBytes, clock);
-  const results = new Map<string, Verification>();
+  const results = lru<Verification>(MAX_CACHED_RESULTS);
   let evaluatedAt: Timestamp | undefined;
   // A hung system call cannot be interrupted. Until it returns, no other object is read.
   let hung: Verification | undefined;
@@ -129,7 +130,7 @@ function createReader(options: VerifierOptions, corrupt: CorruptMemory, stop: Ab
     return damage === undefined ? (results.get(keyOf(object)) ?? hung ?? PENDING) : { result: "damaged", ...damage };
   };
   // A corrupt file is read again after a restart and after any change, because a repair may keep its time and size.
-  const readRevisions = new Map<string, string>();
+  const readRevisions = lru<string>(MAX_CACHED_RESULTS);
   const attempt = async (
     object: BackupObject,
     given?: Verification,
@@ -151,7 +152,7 @@ function createReader(options: VerifierOptions, corrupt: CorruptMemory, stop: Ab
       hung = undefined;
       if (!isFinal(result)) return mayBeRepaired ? before : result;
       evaluatedAt = clock.now();
-      remember(readRevisions, key, revision);
+      readRevisions.set(key, revision);
       corrupt.set(key, result.result === "damaged" ? { finding: result.finding, why: result.why } : undefined);
       void corrupt.sync();
       return result;
@@ -159,7 +160,8 @@ function createReader(options: VerifierOptions, corrupt: CorruptMemory, stop: Ab
     const found = stands(before, skipReason) && !mayBeRepaired ? before : (skipReason ?? (await readNow()));
     if (signal.aborted) return found;
     if (found.result !== before.result) logResult(options, object, found);
-    remember(results, key, found.result === "pending" || found.result === "damaged" ? undefined : found);
+    if (found.result === "pending" || found.result === "damaged") results.delete(key);
+    else results.set(key, found);
     return found;
   };
   return {
@@ -182,12 +184,6 @@ function keyOf({ name, modifiedMs, sizeBytes }: BackupObject): string {
 /** Any other result is tried again after the next listing. */
 function isFinal({ result }: Verification): boolean {
   return result === "verified" || result === "damaged" || result === "foreign";
-}
-
-function remember<T>(known: Map<string, T>, key: string, value: T | undefined): void {
-  known.delete(key);
-  if (value !== undefined) known.set(key, value);
-  for (const oldest of [...known.keys()].slice(0, -MAX_CACHED_RESULTS)) known.delete(oldest);
 }
 
 /**

@@ -1,7 +1,8 @@
 /* Who reads a channel decides whether log text, callers and paths may be posted there (P18). */
 import type { webApi } from "@slack/bolt";
+import { lru } from "tiny-lru";
 import { z } from "zod";
-import { cachedRead, setNewest } from "../lib/cache.ts";
+import { cachedRead } from "../lib/cache.ts";
 import { cacheAge, type Clock, type Timestamp } from "../lib/clock.ts";
 import { FailureError } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
@@ -87,12 +88,12 @@ export function createOutsiderCheck(
   const { botToken, clock, timeoutMs = 2000 } = options;
   const client = createWebClient(botToken, { ...options, timeoutMs });
   const directory = createSlackDirectory(options);
-  const accounts = new Map<string, { readonly isOutsider: boolean; readonly at: Timestamp }>();
+  const accounts = lru<{ readonly isOutsider: boolean; readonly at: Timestamp }>(MAX_ACCOUNTS);
   const mayRead = createAllowance(clock);
   const ageOf = (id: string): number => cacheAge(accounts.get(id)?.at ?? 0, clock.now());
   const read = async (id: string): Promise<void> => {
     const { kind } = await directory.account(id);
-    setNewest(accounts, id, { isOutsider: kind === "guest" || kind === "stranger", at: clock.now() }, MAX_ACCOUNTS);
+    accounts.set(id, { isOutsider: kind === "guest" || kind === "stranger", at: clock.now() });
   };
   return async (channel) => {
     const [info, members] = await Promise.all([client.conversations.info({ channel }), listMembers(client, channel)]);

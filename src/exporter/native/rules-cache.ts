@@ -1,3 +1,4 @@
+import { lru } from "tiny-lru";
 import { createFamilyFilter, createFamilyRules, type FamilyRules, type PassthroughConfig } from "./family-rules.ts";
 
 /** The configuration, our own family names, and the names that collectors want. */
@@ -14,13 +15,12 @@ export type RulesCache = (options: RulesFor) => (family: string) => FamilyRules;
 const MAX_RULES = 16;
 
 export function createRulesCache(): RulesCache {
-  const known = new Map<string, (family: string) => FamilyRules>();
+  const known = lru<(family: string) => FamilyRules>(MAX_RULES);
   return (options) => {
     const key = JSON.stringify(options);
     const { config, reserved, wanted } = options;
     const rules =
       known.get(key) ?? createFamilyRules({ isShown: createFamilyFilter(config), reserved: new Set(reserved), wanted });
-    if (!known.has(key) && known.size >= MAX_RULES) known.clear();
     known.set(key, rules);
     return rules;
   };

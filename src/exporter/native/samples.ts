@@ -1,6 +1,6 @@
+import { lru } from "tiny-lru";
 import { callBudget, type Deadline } from "../../diagnosis/observation/call-budget.ts";
 import type { NativeSample } from "../../diagnosis/observation/reads.ts";
-import { setNewest } from "../../lib/cache.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import { sysMetrics } from "../../vault/endpoints/server.ts";
@@ -45,9 +45,10 @@ export async function samplesWithin(
 
 type Matchers = { readonly isWanted: (sample: string) => boolean; readonly rulesOf: (family: string) => FamilyRules };
 
-/** Every scrape wants the same names, and tests them against hundreds of families. Each module has its own names. */
-const cachedMatchers = new Map<string, Matchers>();
 const MAX_CACHED_MATCHERS = 8;
+
+/** Every scrape wants the same names, and tests them against hundreds of families. Each module has its own names. */
+const cachedMatchers = lru<Matchers>(MAX_CACHED_MATCHERS);
 
 function matchersOf(names: readonly string[]): Matchers {
   const key = names.join(" ");
@@ -55,7 +56,7 @@ function matchersOf(names: readonly string[]): Matchers {
     isWanted: fitsAny(names),
     rulesOf: createFamilyRules({ isShown: () => true, reserved: new Set(), wanted: names }),
   };
-  setNewest(cachedMatchers, key, matchers, MAX_CACHED_MATCHERS);
+  cachedMatchers.set(key, matchers);
   return matchers;
 }
 

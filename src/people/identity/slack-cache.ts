@@ -1,4 +1,4 @@
-import { setNewest } from "../../lib/cache.ts";
+import { lru } from "tiny-lru";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
@@ -90,7 +90,7 @@ const MAX_ENTRIES = 1000;
 /** A cache that fails closed: it returns no value rather than a stale one. It runs one read at a time for each key. */
 export function createFreshReads<T>(options: FreshReadsOptions<T>): FreshReads<T> {
   const { clock, steady, refreshMs, maxAgeMs, pauseMs } = options;
-  const entries = new Map<string, Entry<T>>();
+  const entries = lru<Entry<T>>(MAX_ENTRIES);
   const within = (at: Moment | undefined, limitMs: number): boolean => {
     if (at === undefined) return false;
     const ages = [clock.now() - at.wall, steady.now() - at.steady];
@@ -99,7 +99,7 @@ export function createFreshReads<T>(options: FreshReadsOptions<T>): FreshReads<T
   };
   return async (key) => {
     const entry = entries.get(key) ?? {};
-    setNewest(entries, key, entry, MAX_ENTRIES);
+    entries.set(key, entry);
     const isDue = !within(entry.held?.at, refreshMs) && !within(entry.failing?.triedAt, pauseMs);
     if (isDue) entry.reading ??= readInto(entry, key, options).finally(() => (entry.reading = undefined));
     await entry.reading;

@@ -1,4 +1,5 @@
-import { cachedRead, setNewest } from "../../lib/cache.ts";
+import { lru } from "tiny-lru";
+import { cachedRead } from "../../lib/cache.ts";
 import { canonicalJson, type Json } from "../../lib/json.ts";
 import { sha256 } from "../../lib/sha256.ts";
 import type { OutboxItem } from "../../runs/runner/ports.ts";
@@ -106,12 +107,12 @@ const STATE_MS = 5000;
 const MAX_LINKS = 500;
 
 export function createHomeUpdater(parts: HomeDependencies): HomeUpdater {
-  const links = new Map<string, string>();
+  const links = lru<string>(MAX_LINKS);
   const linkOf = async (key: string): Promise<string | undefined> => {
     const known = links.get(key);
     if (known !== undefined) return known;
     const link = await readLink(parts, key);
-    if (link !== undefined) setNewest(links, key, link, MAX_LINKS);
+    if (link !== undefined) links.set(key, link);
     return link;
   };
   const state = cachedRead(async () => await readHomeState({ ...parts, linkOf }), {

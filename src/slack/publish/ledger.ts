@@ -1,4 +1,4 @@
-import { setNewest } from "../../lib/cache.ts";
+import { lru } from "tiny-lru";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { canonicalJson, type Json } from "../../lib/json.ts";
 import { sha256 } from "../../lib/sha256.ts";
@@ -144,16 +144,16 @@ export type Recent = {
 const MAX_RECENT = 1000;
 
 export function createRecent(clock: Clock): Recent {
-  const sent = new Map<string, { at: Timestamp; expectedAt?: Timestamp | undefined }>();
-  const refusals = new Map<string, number>();
+  const sent = lru<{ at: Timestamp; expectedAt?: Timestamp | undefined }>(MAX_RECENT);
+  const refusals = lru<number>(MAX_RECENT);
   return {
     note: (key) => {
-      setNewest(sent, key, { at: clock.now() }, MAX_RECENT);
+      sent.set(key, { at: clock.now() });
       refusals.delete(key);
     },
     countRefusal: (key) => {
       const count = (refusals.get(key) ?? 0) + 1;
-      setNewest(refusals, key, count, MAX_RECENT);
+      refusals.set(key, count);
       return count;
     },
     sentAt: (key) => sent.get(key)?.at,

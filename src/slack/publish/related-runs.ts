@@ -1,5 +1,5 @@
+import { lru } from "tiny-lru";
 import { valuesOf } from "../../alerting/records/read-alerts.ts";
-import { setNewest } from "../../lib/cache.ts";
 import type { Clock } from "../../lib/clock.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
 import { doesWork } from "../../runs/engine/same-work.ts";
@@ -62,7 +62,7 @@ export function createAlertRefresher({
   outbox,
   clock,
 }: RefreshSources): (runId: string) => Promise<void> {
-  const seen = new Map<string, string>();
+  const seen = lru<string>(MAX_RUNS);
   return async (runId) => {
     const run = (await runs.get(runId))?.run;
     if (run === undefined || run.dryRun) return;
@@ -71,6 +71,6 @@ export function createAlertRefresher({
     for (const group of await alerts.firing())
       if (group.key !== run.origin.alertGroup && clustersOf(group, match).includes(run.cluster))
         await outbox.note(`alert:${group.key}`, clock.now());
-    setNewest(seen, runId, state, MAX_RUNS);
+    seen.set(runId, state);
   };
 }

@@ -1,5 +1,5 @@
+import { lru, type LRU } from "tiny-lru";
 import { backoffMs } from "../../lib/backoff.ts";
-import { setNewest } from "../../lib/cache.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import type { Logger } from "../../lib/logger.ts";
@@ -40,7 +40,7 @@ export type Job = {
 type UploadsOptions = { readonly messages: MessageStore; readonly clock: Clock; readonly logger: Logger };
 
 type Uploader = UploadsOptions & {
-  readonly states: UploadStates;
+  readonly states: LRU<UploadState>;
   /** No upload is tried until then, because the bot lacks `files:write`; 0 if it is not known to lack it. */
   scopeMissingUntil: Timestamp;
   queue: Promise<void>;
@@ -69,7 +69,7 @@ const REFUSED = "refused";
 export function createUploads(options: UploadsOptions): Uploads {
   const uploader: Uploader = {
     ...options,
-    states: createUploadStates(),
+    states: lru<UploadState>(MAX_STATES),
     scopeMissingUntil: 0,
     queue: Promise.resolve(),
   };
@@ -200,7 +200,7 @@ function postpone({ states, clock }: Uploader, { key }: Job, failure: SlackFailu
 function noteFailure(uploader: Uploader, { key, shared }: Job, failure: SlackFailure, failures: number): void {
   const { states, clock, logger } = uploader;
   const wait = (waitMs: number, counted: number): void =>
-    states.set(key, { name: "waiting", until: clock.now() + waitMs, failures: counted });
+    void states.set(key, { name: "waiting", until: clock.now() + waitMs, failures: counted });
   if (failure.kind === "rate-limited") {
     wait(failure.waitMs, failures);
     return;
@@ -221,18 +221,5 @@ function noteFailure(uploader: Uploader, { key, shared }: Job, failure: SlackFai
   else wait(backoffMs(failures, RETRY_MS, LONGEST_RETRY_MS), shared ? MAX_FAILURES - 1 : failures + 1);
 }
 
-/** Caches the states of the last `MAX_STATES` uploads; older ones are read from the store again. */
-type UploadStates = {
-  readonly get: (key: string) => UploadState | undefined;
-  readonly set: (key: string, state: UploadState) => void;
-};
-
+/** Limits the cached states; older ones are read from the store again. */
 const MAX_STATES = 1000;
-
-function createUploadStates(): UploadStates {
-  const states = new Map<string, UploadState>();
-  return {
-    get: (key) => states.get(key),
-    set: (key, state) => setNewest(states, key, state, MAX_STATES),
-  };
-}

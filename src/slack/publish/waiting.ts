@@ -1,5 +1,5 @@
+import { lru } from "tiny-lru";
 import { backoffMs } from "../../lib/backoff.ts";
-import { setNewest } from "../../lib/cache.ts";
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Delay } from "../timing.ts";
@@ -54,13 +54,13 @@ const LONGEST_PAUSE_MS = 30_000;
 const MAX_BACKOFFS = 5000;
 
 export function createBackoff(clock: Clock): Backoff {
-  const waiting = new Map<string, { readonly failures: number; readonly until: Timestamp }>();
+  const waiting = lru<{ readonly failures: number; readonly until: Timestamp }>(MAX_BACKOFFS);
   return {
     until: (name) => waiting.get(name)?.until ?? 0,
     failed: (name, longestMs = LONGEST_PAUSE_MS) => {
       const failures = (waiting.get(name)?.failures ?? 0) + 1;
       const pause = backoffMs(failures - 1, FIRST_PAUSE_MS, longestMs);
-      setNewest(waiting, name, { failures, until: clock.now() + pause }, MAX_BACKOFFS);
+      waiting.set(name, { failures, until: clock.now() + pause });
       return failures;
     },
     wait: (name, milliseconds) =>

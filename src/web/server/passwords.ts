@@ -1,6 +1,7 @@
 import { createHmac, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
+import { lru } from "tiny-lru";
 import { programFile } from "../../lib/package/files.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { BcryptRequest } from "./bcrypt-thread.ts";
@@ -26,7 +27,7 @@ type PasswordCheck = (
  */
 export function createPasswordCheck(hashMatches: CompareHash = createCompareHash()): PasswordCheck {
   const digestKey = randomBytes(32);
-  const known = new Set<string>();
+  const known = lru<true>(MAX_REMEMBERED);
   let waiting = 0;
   let queue: Promise<unknown> = Promise.resolve();
 
@@ -46,20 +47,13 @@ export function createPasswordCheck(hashMatches: CompareHash = createCompareHash
     if (waiting >= MAX_WAITING) return "busy";
     const matches = await inTurn(async () => hashMatches(password, hash.reveal()));
     if (own === undefined || !matches) return "wrong";
-    remember(known, digest);
+    known.set(digest, true);
     return "right";
   };
 }
 
 function digestOf(key: Buffer, parts: readonly string[]): string {
   return createHmac("sha256", key).update(JSON.stringify(parts)).digest("base64");
-}
-
-/** Evicts the oldest entry. */
-function remember(known: Set<string>, digest: string): void {
-  known.add(digest);
-  const [oldest] = known;
-  if (known.size > MAX_REMEMBERED && oldest !== undefined) known.delete(oldest);
 }
 
 /** Must not be called again before the previous call has finished. */
