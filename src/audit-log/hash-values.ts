@@ -1,3 +1,4 @@
+import pMap from "p-map";
 import { FailureError } from "../lib/failure.ts";
 import { auditHash, sysAudit } from "../vault/endpoints/audit.ts";
 import type { VaultNode } from "../vault/node.ts";
@@ -8,7 +9,7 @@ import { createValueFinder, type SearchValues } from "./record-filter.ts";
 export const MAX_VALUES = 1000;
 
 /** Limits concurrent calls, so that a search does not slow the server down. */
-const CONCURRENCY = 8;
+export const CONCURRENCY = 8;
 
 export type HashOptions = {
   readonly node: VaultNode;
@@ -42,28 +43,8 @@ export async function withOtherDevices<T>(
   }
 }
 
-/** Runs `task` for the items, `CONCURRENCY` at a time, until `enough` returns true. Rejects at the first failure. */
-export async function forEachConcurrently<T>(
-  items: readonly T[],
-  task: (item: T) => Promise<void>,
-  enough: () => boolean = () => false,
-): Promise<void> {
-  const left = items.values();
-  const worker = async (): Promise<void> => {
-    for (const item of left) {
-      if (enough()) return;
-      await task(item);
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(CONCURRENCY, items.length) }, worker));
-}
-
 async function hashValues(options: HashOptions, values: readonly string[]): Promise<readonly string[]> {
-  const hashes: string[] = [];
-  await forEachConcurrently([...values.keys()], async (index) => {
-    hashes[index] = await hashValue(options, values[index] ?? "");
-  });
-  return hashes;
+  return await pMap(values, async (value) => await hashValue(options, value), { concurrency: CONCURRENCY });
 }
 
 /** One line of a list of values, in each form that may be meant: with and without surrounding spaces and quotes. */

@@ -1,9 +1,10 @@
+import pMap from "p-map";
 import { FailureError, refusal } from "../lib/failure.ts";
 import type { PolicyRule } from "../vocabulary/vault-policy.ts";
 import { sysAudit } from "../vault/endpoints/audit.ts";
 import { ownOrigin, tokenAccessors, tokenByAccessor } from "../vault/endpoints/tokens.ts";
 import { HASH_PREFIX } from "./audit-record.ts";
-import { hashValue, forEachConcurrently, type HashOptions } from "./hash-values.ts";
+import { CONCURRENCY, hashValue, type HashOptions } from "./hash-values.ts";
 import type { Actor } from "./access-tally.ts";
 
 export type ResolveOptions = HashOptions & {
@@ -53,15 +54,13 @@ export async function resolveAccessors(options: ResolveOptions): Promise<Resolve
   const total = living.size + hashed.size;
   if (hashed.size > 0 && accessors.length > mostTokens) throw tooMany(node.name, accessors.length, mostTokens);
   let done = 0;
-  await forEachConcurrently(
-    hashed.size === 0 ? [] : accessors,
-    async (accessor) => {
-      const hash = await hashValue(options, accessor);
-      if (hashed.has(hash)) living.set(hash, accessor);
-      onProgress(++done, accessors.length);
-    },
-    () => living.size >= total,
-  );
+  const compare = async (accessor: string): Promise<void> => {
+    if (living.size >= total) return;
+    const hash = await hashValue(options, accessor);
+    if (hashed.has(hash)) living.set(hash, accessor);
+    onProgress(++done, accessors.length);
+  };
+  if (hashed.size > 0) await pMap(accessors, compare, { concurrency: CONCURRENCY });
   return { living, own, tokens: accessors.length };
 }
 
@@ -107,6 +106,7 @@ export async function findChildren(
   const children = new Set<string>();
   let isDenied = false;
   const lookUp = async ({ accessor }: Actor): Promise<void> => {
+    if (isDenied) return;
     try {
       const { orphan } = await node.read(tokenByAccessor(living.get(accessor) ?? ""), { signal });
       if (!orphan) children.add(accessor);
@@ -115,6 +115,6 @@ export async function findChildren(
       isDenied ||= error.reason === "denied";
     }
   };
-  await forEachConcurrently(made, lookUp, () => isDenied);
+  await pMap(made, lookUp, { concurrency: CONCURRENCY });
   return children;
 }

@@ -1,3 +1,4 @@
+import pMap from "p-map";
 import { toFailure } from "../lib/failure.ts";
 import type { BackupStorage } from "./destination-client.ts";
 import { suffixFor, type BackupListing, type BackupObject, type Suffixes } from "./listing.ts";
@@ -137,15 +138,12 @@ function createMetadataReader({ storage, parallelReads }: Options) {
     const retries = ++listings % RETRY_EVERY === 0;
     for (const [name, { metadata }] of cache)
       if (!files.has(name) || (retries && metadata === undefined)) cache.delete(name);
-    const due = files.entries();
-    const work = async (): Promise<void> => {
-      for (const [name, { modifiedMs, sizeBytes }] of due) {
-        const stamp = `${modifiedMs} ${sizeBytes}`;
-        if (cache.get(name)?.stamp === stamp) continue;
-        cache.set(name, { stamp, metadata: await readMetadata(storage, name, { signal }).catch(ignoreLasting) });
-      }
+    const refresh = async ([name, { modifiedMs, sizeBytes }]: readonly [string, BackupObject]): Promise<void> => {
+      const stamp = `${modifiedMs} ${sizeBytes}`;
+      if (cache.get(name)?.stamp === stamp) return;
+      cache.set(name, { stamp, metadata: await readMetadata(storage, name, { signal }).catch(ignoreLasting) });
     };
-    await Promise.all(Array.from({ length: parallelReads }, work));
+    await pMap(files, refresh, { concurrency: parallelReads });
     return new Map([...cache].map(([name, { metadata }]) => [name, metadata]));
   };
 }

@@ -1,3 +1,4 @@
+import pMap from "p-map";
 import { z } from "zod";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { MAX_REVOKED } from "../../vocabulary/revocation-list.ts";
@@ -140,7 +141,7 @@ async function readLiveTokens(
   active: VaultNode,
   items: readonly ListedToken[],
 ): Promise<readonly LiveToken[]> {
-  return await inBatches(context, items, async (item) => {
+  return await forEachToken(context, items, async (item) => {
     const token = await ifFound(active.read(tokenByAccessor(item.accessor), nodeRead(context)));
     return token === undefined ? [] : [{ item, token }];
   });
@@ -151,7 +152,7 @@ async function revokeEach(
   active: VaultNode,
   items: readonly ListedToken[],
 ): Promise<readonly FailureError[]> {
-  return await inBatches(context, items, async ({ accessor }) => {
+  return await forEachToken(context, items, async ({ accessor }) => {
     try {
       await revokeToken(context, active, accessor);
       return [];
@@ -166,16 +167,12 @@ async function revokeEach(
  * One token at a time, to spare the leader. While audit is slow (20 s per request) that would take an hour, so many are
  * sent at once.
  */
-async function inBatches<T>(
+async function forEachToken<T>(
   { isAuditSlow }: ActionContext,
   items: readonly ListedToken[],
   task: (item: ListedToken) => Promise<readonly T[]>,
 ): Promise<readonly T[]> {
-  const size = isAuditSlow === true ? MAX_REVOKED / 2 : 1;
-  const results: T[] = [];
-  for (let from = 0; from < items.length; from += size)
-    results.push(...(await Promise.all(items.slice(from, from + size).map(task))).flat());
-  return results;
+  return (await pMap(items, task, { concurrency: isAuditSlow === true ? MAX_REVOKED / 2 : 1 })).flat();
 }
 
 /** With these reasons, the server has certainly revoked nothing. */

@@ -1,3 +1,4 @@
+import pMap from "p-map";
 import { trimSlashes } from "../../lib/slashes.ts";
 import { exemptPaths, rateLimitQuota, rateLimitQuotas, type RateLimitQuota } from "../../vault/endpoints/quotas.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -14,7 +15,7 @@ export type QuotaConflicts = {
 };
 
 /** Limits concurrent reads, because the server may be overloaded already. */
-const BATCH_SIZE = 25;
+const CONCURRENCY = 25;
 
 export async function readQuotaConflicts(
   context: ActionContext,
@@ -45,15 +46,11 @@ type NamedQuota = RateLimitQuota & { readonly name: string };
 
 async function readOtherQuotas(context: ActionContext, active: VaultNode, own: string): Promise<NamedQuota[]> {
   const names = (await active.read(rateLimitQuotas, nodeRead(context))).filter((name) => name !== own).sort();
-  const quotas: NamedQuota[] = [];
-  for (let start = 0; start < names.length; start += BATCH_SIZE) {
-    const batch = names.slice(start, start + BATCH_SIZE).map(async (name) => {
-      const quota = await ifFound(active.read(rateLimitQuota(name), nodeRead(context)));
-      return quota === undefined ? [] : [{ ...quota, name }];
-    });
-    quotas.push(...(await Promise.all(batch)).flat());
-  }
-  return quotas;
+  const readQuota = async (name: string): Promise<NamedQuota[]> => {
+    const quota = await ifFound(active.read(rateLimitQuota(name), nodeRead(context)));
+    return quota === undefined ? [] : [{ ...quota, name }];
+  };
+  return (await pMap(names, readQuota, { concurrency: CONCURRENCY })).flat();
 }
 
 /** A role's quota names only its auth mount, but outranks every quota on a login path. */

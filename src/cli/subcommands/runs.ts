@@ -1,3 +1,4 @@
+import pMap, { pMapSkip } from "p-map";
 import { toFailure } from "../../lib/failure.ts";
 import { shownState, shownStateText } from "../../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../../runs/engine/view.ts";
@@ -22,7 +23,7 @@ export async function listRuns(
 }
 
 /** At most this many runs are loaded at once, because each holds its whole timeline in memory. */
-const BATCH_SIZE = 50;
+const CONCURRENCY = 50;
 
 /** Maps each run with `transform`, newest first, and keeps only the result. An unreadable run is reported and skipped. */
 async function mapRuns<T>(
@@ -30,21 +31,13 @@ async function mapRuns<T>(
   runs: Pick<RunService, "get" | "summaries">,
   { io, limit }: { readonly io: Io; readonly limit: number },
 ): Promise<readonly T[]> {
-  const results: T[] = [];
-  const load = async ({ id }: ListedRun): Promise<LoadedRun | undefined> => {
-    try {
-      return await runs.get(id);
-    } catch (error) {
+  const load = async ({ id }: ListedRun): Promise<T | typeof pMapSkip> => {
+    const run = await runs.get(id).catch((error: unknown) => {
       io.err(`run ${id} is left out: ${toFailure(error).message}`);
-      return undefined;
-    }
+    });
+    return run === undefined ? pMapSkip : transform(run);
   };
-  const listed = await runs.summaries({ limit });
-  for (let from = 0; from < listed.length; from += BATCH_SIZE) {
-    const loaded = await Promise.all(listed.slice(from, from + BATCH_SIZE).map(load));
-    results.push(...loaded.filter((run) => run !== undefined).map(transform));
-  }
-  return results;
+  return await pMap(await runs.summaries({ limit }), load, { concurrency: CONCURRENCY });
 }
 
 const HEADINGS = ["RUN", "RUNBOOK", "CLUSTER", "STATE", "STARTED", "BY", ""];

@@ -1,3 +1,4 @@
+import pMap from "p-map";
 import { DAY_MS } from "../../vocabulary/alert-thresholds.ts";
 import { readCrlDates } from "../../lib/crl-dates.ts";
 import { formatDuration } from "../../lib/duration.ts";
@@ -100,17 +101,13 @@ function nameOf({ id, name }: ListedIssuer, { commonName }: Issuer, issuers: num
 async function readRoles({ node, mount, call }: PkiReadContext, names: readonly string[]): Promise<readonly RoleTtl[]> {
   if (names.length === 0) return [];
   const ofMount = (await ignoreFailures(["denied"], node.read(mountTtls(mount), call))) ?? DEFAULT_TTLS;
-  const waiting = names.slice(0, LIMITS.roles).values();
-  const roles: RoleTtl[] = [];
-  const work = async (): Promise<void> => {
-    for (const name of waiting) {
-      const role = await ignoreFailures(["not-found", "denied"], node.read(pkiRole(mount, name), call));
-      if (role === undefined) continue;
-      const ttlMs = Math.min(role.ttlMs || ofMount.ttlMs, role.maxTtlMs || ofMount.maxTtlMs);
-      roles.push({ name, issuer: role.issuer, ttlMs: role.hasFixedEnd ? 0 : ttlMs });
-    }
+  const readRole = async (name: string): Promise<readonly RoleTtl[]> => {
+    const role = await ignoreFailures(["not-found", "denied"], node.read(pkiRole(mount, name), call));
+    if (role === undefined) return [];
+    const ttlMs = Math.min(role.ttlMs || ofMount.ttlMs, role.maxTtlMs || ofMount.maxTtlMs);
+    return [{ name, issuer: role.issuer, ttlMs: role.hasFixedEnd ? 0 : ttlMs }];
   };
-  await Promise.all(Array.from({ length: CONCURRENCY }, work));
+  const roles = (await pMap(names.slice(0, LIMITS.roles), readRole, { concurrency: CONCURRENCY })).flat();
   return roles.toSorted((left, right) => right.ttlMs - left.ttlMs || (left.name < right.name ? -1 : 1));
 }
 

@@ -1,4 +1,5 @@
 import { webApi } from "@slack/bolt";
+import pMap from "p-map";
 import { z } from "zod";
 import { toFailure, type Failure } from "../../lib/failure.ts";
 import { silentLogger } from "../../lib/logger.ts";
@@ -158,11 +159,6 @@ async function eachOf<T>(
   keys: readonly string[],
   request: (key: string) => Promise<T>,
 ): Promise<ReadonlyMap<string, T>> {
-  const results = new Map<string, T>();
-  const rest = [...new Set(keys)];
-  const work = async (): Promise<void> => {
-    for (let key = rest.shift(); key !== undefined; key = rest.shift()) results.set(key, await request(key));
-  };
-  await Promise.all(Array.from({ length: AT_ONCE }, work));
-  return results;
+  const entryOf = async (key: string) => [key, await request(key)] as const;
+  return new Map(await pMap(new Set(keys), entryOf, { concurrency: AT_ONCE }));
 }
