@@ -77,8 +77,8 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
     try {
       const vault = await (client ??= openNodeVault(apiBaseOf(address)));
       const { path, certificate } = vaultRequest;
-      const sent = { ...wire, ...body, search: searchOf(vaultRequest), dispatcher: await dispatcher(certificate) };
-      const result = await vault(path, sent);
+      const sent = { ...wire, ...body, dispatcher: await dispatcher(certificate) };
+      const result = await vault(path + searchOf(vaultRequest), sent);
       const response = { ...result, body: parseBody(result.text) };
       if (isAcceptedResponse(vaultRequest, response)) return response;
       throw await refuse(response);
