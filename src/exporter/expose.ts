@@ -1,3 +1,4 @@
+import type { Request } from "express";
 import type * as Prometheus from "prom-client";
 import type { ExposedFamily } from "../lib/metrics/family.ts";
 
@@ -55,31 +56,14 @@ function metricOf({ Counter, Gauge }: typeof Prometheus, family: ExposedFamily):
   return Object.assign(gauge, { get: () => ({ name, help, type, values }) });
 }
 
-type MediaRange = { readonly type: string; readonly version: string | undefined; readonly quality: number };
+/** Prometheus 3 names one of these in `Accept`. Our names need no escaping, so a page fits them all. */
+const ESCAPINGS = ["allow-utf-8", "underscores", "dots", "values"];
 
-/** Picks the client's most preferred format that we can write, as Prometheus' own libraries do. The default is text. */
-export function chooseFormat(accept: string | undefined): PageFormat {
-  const liked = rangesOf(accept ?? "").sort((left, right) => right.quality - left.quality);
-  return liked.map(formatOf).find((format) => format !== undefined) ?? "text";
-}
-
-function formatOf({ type, version, quality }: MediaRange): PageFormat | undefined {
-  if (quality === 0) return undefined;
-  if (type === "application/openmetrics-text" && (version ?? "1.0.0") === "1.0.0") return "openmetrics";
-  if (type === "text/plain" && (version ?? "0.0.4") !== "0.0.4") return undefined;
-  return type === "text/plain" || type === "text/*" || type === "*/*" ? "text" : undefined;
-}
-
-function rangesOf(accept: string): MediaRange[] {
-  return accept.split(",").map((range) => {
-    const [type = "", ...parameters] = range.split(";").map((part) => part.trim().toLowerCase());
-    const given = new Map(parameters.map((parameter) => keyAndValue(parameter)));
-    const quality = Number(given.get("q") ?? 1);
-    return { type, version: given.get("version"), quality: Number.isFinite(quality) ? quality : 0 };
-  });
-}
-
-function keyAndValue(parameter: string): readonly [string, string] {
-  const at = parameter.indexOf("=");
-  return at === -1 ? [parameter, ""] : [parameter.slice(0, at), parameter.slice(at + 1).replaceAll('"', "")];
+/** Picks the client's most preferred format that we can write. The default is text. */
+export function chooseFormat(request: Pick<Request, "accepts">): PageFormat {
+  const offered = [CONTENT_TYPES.text, CONTENT_TYPES.openmetrics].flatMap((type) =>
+    ESCAPINGS.map((escaping) => `${type}; escaping=${escaping}`),
+  );
+  const chosen = request.accepts(offered);
+  return chosen !== false && chosen.startsWith(CONTENT_TYPES.openmetrics) ? "openmetrics" : "text";
 }

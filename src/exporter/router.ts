@@ -122,7 +122,7 @@ async function sendMetrics(
   const { request, response } = exchange;
   const { mode = "off" } = probeRequest.module.passthrough ?? {};
   // Vault's names are not valid OpenMetrics, so a page with passthrough is in the text format for every client.
-  const format = mode === "off" ? chooseFormat(request.get("Accept")) : "text";
+  const format = mode === "off" ? chooseFormat(request) : "text";
   if (request.method === "HEAD") return await sendExposition(exchange, format, []);
 
   const { native, nativeFamilies, scraped } = scrape(probeRequest, deadlineOf(scraper, response, timeoutMs), scraper);

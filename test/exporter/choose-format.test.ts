@@ -1,4 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
+import express, { type Request } from "express";
 import { chooseFormat } from "../../src/exporter/expose.ts";
 
 describe("chooseFormat", () => {
@@ -25,6 +26,11 @@ describe("chooseFormat", () => {
         "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited;q=0.7,text/plain;version=0.0.4;q=0.5",
       format: "text",
     },
+    ...["underscores", "dots", "values"].map((escaping) => ({
+      name: `Prometheus 3 with the escaping scheme ${escaping}`,
+      accept: `application/openmetrics-text;version=1.0.0;escaping=${escaping};q=0.5,text/plain;version=0.0.4;q=0.2,*/*;q=0.1`,
+      format: "openmetrics",
+    })),
     { name: "OpenMetrics without a version", accept: "application/openmetrics-text", format: "openmetrics" },
     {
       name: "only an OpenMetrics that we do not write",
@@ -40,6 +46,8 @@ describe("chooseFormat", () => {
     { name: "quotes and capitals", accept: 'Application/OpenMetrics-Text; Version="1.0.0"', format: "openmetrics" },
     { name: "rubbish", accept: ";;;,q=,=;q=x", format: "text" },
   ])("$name: $format", ({ accept, format }) => {
-    expect(chooseFormat(accept)).toBe(format);
+    const request = Object.assign(Object.create(express.request) as Request, { headers: { accept } });
+
+    expect(chooseFormat(request)).toBe(format);
   });
 });
