@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from "node:util";
+import { diff, isDeepStrictEqual } from "node:util";
 import { definitionPath } from "../runbook/steps.ts";
 import { briefingOf } from "../runs/engine/briefing.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
@@ -246,25 +246,12 @@ export function compare(expected: Expectation, facts: ActualResults): readonly D
   ];
 }
 
-/** Merges two lists, with `-` before expected lines that are missing and `+` before unexpected ones. */
-export function diff(expected: readonly string[], got: readonly string[]): readonly string[] {
-  const common = longestCommon(expected, got);
-  const lines: string[] = [];
-  let from = 0;
-  let to = 0;
-  for (const line of [...common, undefined]) {
-    while (from < expected.length && expected[from] !== line) lines.push(`- ${expected[from++]}`);
-    while (to < got.length && got[to] !== line) lines.push(`+ ${got[to++]}`);
-    if (line === undefined) break;
-    lines.push(`  ${line}`);
-    from++;
-    to++;
-  }
-  return lines;
-}
+/** `-` marks an expected line that is missing, and `+` an unexpected one. */
+const DIFF_MARKS = { 1: "-", 0: " ", "-1": "+" } as const;
 
 function compareLists(what: string, expected: readonly string[], got: readonly string[]): readonly Difference[] {
-  return isDeepStrictEqual(expected, got) ? [] : [{ what, lines: diff(expected, got) }];
+  if (isDeepStrictEqual(expected, got)) return [];
+  return [{ what, lines: diff(expected, got).map(([change, line]) => `${DIFF_MARKS[change]} ${line}`) }];
 }
 
 function compareTexts({ says, saysNot }: Expectation, { said: texts }: ActualResults): readonly Difference[] {
@@ -316,26 +303,4 @@ function formatFields(given: object): string {
     .filter(([, value]) => value !== undefined)
     .map(([key, value]) => `${key}: ${String(value)}`)
     .join(", ");
-}
-
-function longestCommon(left: readonly string[], right: readonly string[]): readonly string[] {
-  const table = Array.from({ length: left.length + 1 }, () => Array.from({ length: right.length + 1 }, () => 0));
-  const at = (row: number, column: number): number => table[row]?.[column] ?? 0;
-  for (let row = left.length - 1; row >= 0; row--)
-    for (let column = right.length - 1; column >= 0; column--) {
-      const line = table[row];
-      if (line === undefined) continue;
-      line[column] =
-        left[row] === right[column] ? 1 + at(row + 1, column + 1) : Math.max(at(row + 1, column), at(row, column + 1));
-    }
-  const common: string[] = [];
-  for (let row = 0, column = 0; row < left.length && column < right.length;) {
-    if (left[row] === right[column]) {
-      common.push(left[row] ?? "");
-      row++;
-      column++;
-    } else if (at(row + 1, column) >= at(row, column + 1)) row++;
-    else column++;
-  }
-  return common;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { compare, diff, type ActualResults } from "../../src/runbook-test/evaluate.ts";
+import { compare, type ActualResults } from "../../src/runbook-test/evaluate.ts";
 import type { Expectation } from "../../src/runbook-test/test-file.ts";
 
 const facts: ActualResults = {
@@ -107,10 +107,9 @@ describe("compare", () => {
     const empty = { ...expected, calls: [], gates: [], failures: [] };
     expect(compare(empty, facts).map(({ what }) => what)).toEqual(["calls", "gates", "failures"]);
   });
-});
 
-describe("diff", () => {
   it("keeps common lines at their position", () => {
-    expect(diff(["a", "b", "c", "d"], ["a", "x", "c", "e", "d"])).toEqual(["  a", "- b", "+ x", "  c", "+ e", "  d"]);
+    const found = compare({ ...expected, path: ["a", "b", "c", "d"] }, { ...facts, path: ["a", "x", "c", "e", "d"] });
+    expect(found).toEqual([{ what: "path", lines: ["  a", "- b", "+ x", "  c", "+ e", "  d"] }]);
   });
 });
