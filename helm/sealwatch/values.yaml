@@ -1,297 +1,282 @@
-# `npm run generate` makes values.schema.json and the table in README.md of this file. `# --` describes a value, and
-# `# @schema` restricts it beyond the type of its default. Names that are not here are refused.
+# README.md begins with ten lines of values that install the exporter alone. The chart refuses names that are not here.
+
+global:
+  # -- The image is pulled from this registry, whatever `image.registry` or `image.repository` names.
+  imageRegistry: ""
+  # -- These Secrets are added to `imagePullSecrets`. Write each as a name, or as `{ name: NAME }`.
+  imagePullSecrets: []
 
 image:
-  # -- A published chart names the published image. With the chart of a checkout, name the repository to which you pushed your own build.
-  # @schema { minLength: 1 }
+  # -- The image is pulled from this registry, instead of the one that `image.repository` may begin with.
+  registry: ""
+  # -- A published chart names the published image here. With the chart of a checkout, name the repository to which you
+  # pushed your own build.
   repository: sealwatch
-  # -- Default: the chart's appVersion.
+  # -- The tag defaults to the chart's appVersion.
   tag: ""
-  # -- A digest such as `sha256:…`, which overrides the tag. A published chart already pins the published image.
-  # @schema { pattern: "^(sha256:[0-9a-f]{64})?$" }
+  # -- A digest such as `sha256:…` overrides the tag. A published chart already pins the published image.
   digest: ""
-  # -- The pull policy of the image.
-  # @schema { enum: [Always, IfNotPresent, Never] }
+  # -- The kubelet pulls the image by this policy: `Always`, `IfNotPresent` or `Never`.
   pullPolicy: IfNotPresent
-# -- Existing Secrets for pulling the image.
-# @schema { items: { type: object, additionalProperties: false, properties: { name: { type: string } }, required: [name] } }
+# -- The kubelet pulls the image with these existing Secrets. Write each as `{ name: NAME }`.
 imagePullSecrets: []
 
-# -- Replaces the chart's name in the names of the objects.
+# -- This name replaces the chart's name in the names of the objects.
 nameOverride: ""
-# -- Replaces the full name of the objects.
+# -- This name replaces the full name of the objects.
 fullnameOverride: ""
-# -- Labels of every object and pod that the chart creates.
-# @schema strings
+# -- Every object and pod that the chart creates gets these labels.
 commonLabels: {}
-# -- Annotations of every object that the chart creates.
-# @schema strings
+# -- Every object that the chart creates gets these annotations.
 commonAnnotations: {}
 
-# -- sealwatch's configuration file, without `listen`, `runbooks` and `store.path`, which the chart sets. The chart refuses a secret here, so name the secret's file instead.
-# @schema config
+# -- This is sealwatch's configuration file. Leave out `listen`, `runbooks` and `store.path`, because the chart sets them.
+# The chart refuses a secret here, so list its Secret under `secrets`, and name the file.
 config:
   clusters:
-    # The three nodes of HashiCorp's chart in the namespace `vault`: each by its own address, never by a Service in front of all.
+    # These are the three nodes of HashiCorp's chart in the namespace `vault`. Give each node its own address, and never
+    # that of a Service in front of all nodes.
     - name: vault
       nodes:
         - name: vault-0
           address: https://vault-0.vault-internal.vault.svc:8200
-          # The node's id in raft. Set it only if neither the node's name nor its host matches a row of `vault operator raft list-peers`.
-          # raftNodeId: 3f0e2a9c-…
         - name: vault-1
           address: https://vault-1.vault-internal.vault.svc:8200
         - name: vault-2
           address: https://vault-2.vault-internal.vault.svc:8200
 
-# -- Secrets to mount, as `{ secretName, optional }`. Each key becomes the file
-# `/etc/sealwatch/secrets/<secretName>/<key>`. The chart creates none.
-# @schema { uniqueItems: true, items: { type: object, additionalProperties: false, required: [secretName], properties: {
-#   secretName: { type: string, pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$", maxLength: 56 },
-#   optional: { type: boolean } } } }
+# -- The pod mounts these existing Secrets. Write each as `{ secretName, optional }`. Each key of a Secret becomes the
+# file `/etc/sealwatch/secrets/<secretName>/<key>`.
 secrets: []
 
 runbooks:
-  # -- Offers the runbooks that come with the image. Your own runbooks can include them even if this is `false`.
+  # -- sealwatch offers the runbooks that come with the image. Your own runbooks can include them even if this is `false`.
   builtin: true
-  # -- Your runbooks, parts and sections, as a map from file name to text. A file with the name of a built-in runbook replaces or extends that runbook.
-  # @schema { propertyNames: { pattern: "^[a-z][a-z0-9-]*(([.][a-z0-9-]+)?[.]part)?[.]yaml$" }, additionalProperties: { type: string } }
+  # -- This map gives the text of your runbooks, parts and sections by file name. A file with the name of a built-in
+  # runbook replaces or extends that runbook.
   extra: {}
-  # -- Directories on `extraVolumes` with more of your runbooks. The chart cannot read them, so list their Kubernetes steps in `rbac.extraSteps`.
-  # @schema { items: { type: string, pattern: "^/" } }
+  # -- These directories on `extraVolumes` have more of your runbooks. The chart cannot read them, so list their
+  # Kubernetes steps in `rbac.extraSteps`.
   directories: []
 
-# -- The number of pods. More than one needs `config.store.postgres`. Each pod opens `config.slack.connections` connections to Slack, and Slack allows ten in all.
-# @schema { minimum: 1 }
+# -- This many pods run. More than one needs `config.store.postgres`, unless the exporter runs alone. Each pod opens
+# `config.slack.connections` connections to Slack, and Slack allows ten in all.
 replicas: 1
 
 podDisruptionBudget:
-  # -- With several replicas, lets Kubernetes evict only one at a time.
+  # -- With several replicas, Kubernetes may evict only one at a time.
   enabled: true
 
 persistence:
-  # -- Keeps the SQLite file on a volume. Without it, open runs are lost when the pod is deleted.
-  enabled: true
-  # -- Keeps the claim, with the timelines of past runs, after `helm uninstall`. With `false` it is deleted.
+  # -- With `true`, a volume claim holds the SQLite file. With `false`, open runs are lost when the pod is deleted. If you
+  # set neither, there is a claim unless the exporter runs alone.
+  enabled:
+  # -- `helm uninstall` keeps the claim, with the timelines of past runs. With `false`, it deletes the claim.
   keep: true
-  # -- An existing claim; the chart then creates none.
+  # -- The pod uses this existing claim, and the chart creates none.
   existingClaim: ""
-  # -- Default: the cluster's default class.
+  # -- The claim's storage class defaults to that of the cluster.
   storageClass: ""
-  # -- The access modes of the claim.
-  # @schema { minItems: 1, items: { enum: [ReadWriteOnce, ReadWriteOncePod, ReadWriteMany] } }
+  # -- The claim asks for these access modes.
   accessModes: [ReadWriteOnce]
-  # -- The size of the claim.
-  # @schema { pattern: "^[0-9]+(Mi|Gi|Ti)$" }
+  # -- The claim asks for this size.
   size: 1Gi
-  # -- Annotations of the claim.
-  # @schema strings
+  # -- The claim gets these annotations.
   annotations: {}
 
 serviceAccount:
-  # -- Creates the service account. The pod gets its token only if `config` needs it.
+  # -- The chart creates the service account. The pod gets its token only if `config` needs it.
   create: true
-  # -- Default: the release's full name.
+  # -- The service account's name defaults to the release's full name.
   name: ""
-  # -- Annotations of the service account, such as the workload identity for a backup bucket.
-  # @schema strings
+  # -- The service account gets these annotations, such as the workload identity for a backup bucket.
   annotations: {}
-  # -- The `audience` of Vault's role. Logins with `method: kubernetes` then present a token issued for it.
+  # -- Set this to the `audience` of Vault's role. Logins with `method: kubernetes` then present a token issued for it.
   tokenAudience: ""
 
 rbac:
-  # -- Creates the Roles and bindings that `config` and the runbooks need.
+  # -- The chart creates the Roles and bindings that `config` and the runbooks need.
   create: true
-  # -- Creates the ClusterRole that reads Kubernetes nodes and the objects of `secretDelivery`. Without it, they are not checked.
+  # -- A ClusterRole lets sealwatch read Kubernetes nodes and the objects of `secretDelivery`. With `false`, sealwatch
+  # cannot check them.
   clusterRole: true
-  # -- Checks and actions, such as `kubernetes.pod`, whose permissions are granted although the chart sees no runbook that uses them.
-  # @schema { items: { type: string } }
+  # -- The Roles also permit these checks and actions, such as `kubernetes.pod`, although the chart sees no runbook that
+  # uses them.
   extraSteps: []
 
 admissionPolicy:
-  # -- From Kubernetes 1.30, limits what the service account may change in an object that it may patch.
+  # -- From Kubernetes 1.30, a policy limits what the service account may change in an object that it may patch.
   enabled: true
 
 service:
-  # -- The Service serves metrics, the web UI and the webhook on one port.
-  # @schema { enum: [ClusterIP, NodePort, LoadBalancer] }
+  # -- The Service has this type. It serves the metrics, the web UI and the webhook on one port.
   type: ClusterIP
-  # -- The port of the Service.
-  # @schema { minimum: 1, maximum: 65535 }
+  # -- The Service listens on this port.
   port: 9410
-  # -- Labels of the Service.
-  # @schema strings
+  # -- The Service gets these labels.
   labels: {}
-  # -- Annotations of the Service.
-  # @schema strings
+  # -- The Service gets these annotations.
   annotations: {}
 
 ingress:
-  # -- Creates an Ingress.
+  # -- With `true`, the chart creates an Ingress.
   enabled: false
-  # -- What the Ingress exposes: `pages` (the web UI), `slack`, `webhook`, `metrics`, `api`, `logs`.
-  # @schema published
+  # -- The Ingress exposes these parts. Choose from `pages` (the web UI), `slack`, `webhook`, `metrics`, `api` and `logs`.
   publish: [pages]
-  # -- Default: the host of `config.externalUrl`.
-  # @schema { items: { type: string } }
+  # -- The hosts default to that of `config.externalUrl`.
   hosts: []
-  # -- Default: the cluster's default class.
+  # -- The Ingress's class defaults to that of the cluster.
   className: ""
-  # -- The Ingress's `spec.tls`.
+  # -- This list becomes the Ingress's `spec.tls`.
   tls: []
-  # -- Annotations of the Ingress, such as those that make your controller ask for a login.
-  # @schema strings
+  # -- The Ingress gets these annotations, such as those that make your controller ask for a login.
   annotations: {}
 
 httpRoute:
-  # -- Creates an HTTPRoute of the Gateway API.
+  # -- With `true`, the chart creates an HTTPRoute of the Gateway API.
   enabled: false
-  # -- What the route exposes, as `ingress.publish`.
-  # @schema published
+  # -- The HTTPRoute exposes these parts. The choices are those of `ingress.publish`.
   publish: [pages]
-  # -- Default: the host of `config.externalUrl`.
-  # @schema { items: { type: string } }
+  # -- The host names default to that of `config.externalUrl`.
   hostnames: []
-  # -- The Gateways to which the HTTPRoute attaches.
+  # -- The HTTPRoute attaches to these Gateways.
   parentRefs: []
-  # -- Filters of the HTTPRoute's rule, such as your gateway's login.
+  # -- The HTTPRoute's rules get these filters, such as your gateway's login.
   filters: []
-  # -- Annotations of the HTTPRoute.
-  # @schema strings
+  # -- The HTTPRoute gets these annotations.
   annotations: {}
 
 serviceMonitor:
-  # -- Creates a ServiceMonitor for the Prometheus operator.
+  # -- With `true`, the chart creates a ServiceMonitor for the Prometheus operator.
   enabled: false
-  # -- The scrape interval; at least `scrapeTimeout`. Keep it below the `for` of `VaultClusterSealed` (20s).
-  # @schema duration
+  # -- The ServiceMonitor's namespace defaults to that of the release. In another namespace, `tlsConfig` and `basicAuth`
+  # cannot name a Secret or a ConfigMap.
+  namespace: ""
+  # -- Prometheus scrapes at this interval, or at `scrapeTimeout` if that is longer. Keep it below the `for` of
+  # `VaultClusterSealed` (20s).
   interval: 15s
-  # -- The scrape timeout. sealwatch answers within this time, even if Vault does not.
-  # @schema duration
+  # -- A scrape may take this long. sealwatch responds within this time, even if Vault does not.
   scrapeTimeout: 10s
-  # -- Labels by which your Prometheus selects ServiceMonitors.
-  # @schema strings
+  # -- Set the labels by which your Prometheus selects ServiceMonitors.
   labels: {}
-  # -- Default: `https` with `tlsConfig`, else `http`.
-  # @schema { enum: ["", http, https] }
+  # -- The scheme defaults to `https` with `tlsConfig`, and to `http` without it.
   scheme: ""
-  # -- The `tlsConfig` of the ServiceMonitor's endpoint. Its `serverName` defaults to `<Service>.<namespace>.svc`.
+  # -- Prometheus scrapes with these TLS settings. Their `serverName` defaults to `<Service>.<namespace>.svc`.
   tlsConfig: {}
-  # -- The `basicAuth` of the ServiceMonitor's endpoint.
-  # @schema { additionalProperties: false, dependencies: { username: [password], password: [username] }, properties: {
-  #   username: { $ref: "#/definitions/secretKey" }, password: { $ref: "#/definitions/secretKey" } } }
+  # -- Prometheus logs in with this `username` and `password`. Write each as the `name` and `key` of a Secret.
   basicAuth: {}
-  # -- The `relabelings` of the ServiceMonitor's endpoint.
+  # -- Prometheus applies these relabelings to the target before it scrapes.
   relabelings: []
-  # -- The `metricRelabelings` of the ServiceMonitor's endpoint.
+  # -- Prometheus applies these relabelings to the scraped samples.
   metricRelabelings: []
 
 prometheusRule:
-  # -- Creates a PrometheusRule with the alerts.
+  # -- With `true`, the chart creates a PrometheusRule with the alerts.
   enabled: false
-  # -- Labels by which your Prometheus selects rules.
-  # @schema strings
+  # -- The PrometheusRule's namespace defaults to that of the release.
+  namespace: ""
+  # -- Set the labels by which your Prometheus selects rules.
   labels: {}
-  # -- More labels for every alert, such as `{ team: platform }`.
-  # @schema strings
+  # -- Every alert also gets these labels, such as `{ team: platform }`.
   alertLabels: {}
-  # -- Overrides of alert thresholds, such as `{ leases: 80000 }`; `sealwatch alerts --list` names them.
-  # @schema { additionalProperties: { type: [number, string], minimum: 0, pattern: "^[0-9]+([.][0-9]+)?$" } }
+  # -- These values override the alerts' thresholds, as in `{ leases: 80000 }`. `sealwatch alerts --list` names them.
   thresholds: {}
-  # -- `for`, `severity` or `enabled` by alert, such as `{ VaultNodeSealed: { for: 5m } }`.
-  # @schema { additionalProperties: { type: object, additionalProperties: false, properties: {
-  #   for: { type: string, minLength: 2, pattern: "^([0-9]+d)?([0-9]+h)?([0-9]+m)?([0-9]+s)?$" },
-  #   severity: { enum: [critical, warning, info] }, enabled: { type: boolean } } } }
+  # -- This map changes an alert's `for`, `severity` or `enabled`, as in `{ VaultNodeSealed: { for: 5m } }`.
   alerts: {}
 
 alertmanagerConfig:
-  # -- Creates an AlertmanagerConfig with the route to sealwatch's webhook and the inhibition rules.
+  # -- With `true`, the chart creates an AlertmanagerConfig with the route to sealwatch's webhook and the inhibition rules.
   enabled: false
-  # -- Labels by which your Alertmanager selects configurations.
-  # @schema strings
+  # -- Set the labels by which your Alertmanager selects configurations.
   labels: {}
-  # -- The route's matchers. Default: those of the example, which require the labels `runbook` and `vault_cluster`.
-  # @schema { items: { type: object, required: [name] } }
+  # -- The route has these matchers. By default, it takes the alerts with the labels `runbook` and `vault_cluster`.
   matchers: []
-  # -- The `httpConfig` of the webhook. Default: the Secret of `config.alertmanager.token`, and the TLS settings of `serviceMonitor`.
+  # -- Alertmanager calls the webhook with these settings. By default, it uses the Secret of `config.alertmanager.token`,
+  # and the TLS settings of `serviceMonitor`.
   httpConfig: {}
 
 dashboards:
-  # -- Creates one ConfigMap for each dashboard, for Grafana's sidecar.
+  # -- With `true`, the chart creates one ConfigMap for each dashboard, for Grafana's sidecar.
   enabled: false
-  # -- The namespace that the sidecar watches; default: the release's namespace.
+  # -- Set the namespace that the sidecar watches. It defaults to that of the release.
   namespace: ""
-  # -- Labels by which the sidecar selects ConfigMaps.
-  # @schema strings
+  # -- Set the labels by which the sidecar selects ConfigMaps.
   labels: { grafana_dashboard: "1" }
-  # -- Annotations of the dashboards' ConfigMaps, such as `{ grafana_folder: Vault }`.
-  # @schema strings
+  # -- The dashboards' ConfigMaps get these annotations, such as `{ grafana_folder: Vault }`.
   annotations: {}
 
 networkPolicy:
-  # -- Creates a NetworkPolicy for sealwatch's pods.
+  # -- With `true`, the chart creates a NetworkPolicy for sealwatch's pods.
   enabled: false
-  # -- Who may reach the port: Prometheus, Alertmanager, your proxy. Default: everyone.
+  # -- Only these peers may reach the port, so list Prometheus, Alertmanager and your proxy. An empty list admits everyone.
   ingressFrom: []
-  # -- Where sealwatch may connect to: DNS, every Vault node, Slack, and what else `config` names. Default: anywhere.
+  # -- sealwatch may connect only where these rules allow, so list DNS, every Vault node, Slack, and what else `config`
+  # names. An empty list allows every connection.
   egress: []
 
-# -- Runs the pod as user and group 1000. Set it to `false` on OpenShift, which chooses them itself.
+# -- The pod runs as user and group 1000. Set this to `false` on OpenShift, which chooses them itself.
 fixedUser: true
-# -- Other ids for the pod, such as `fsGroup`. It never runs as root.
+# -- These fields, such as `fsGroup`, are merged into the pod's security context. The pod never runs as root.
 podSecurityContext: {}
+# -- These fields are merged into the container's security context. Unless you override that very field, the container
+# has a read-only root file system, drops all capabilities, and cannot gain privileges.
+containerSecurityContext: {}
 
-# -- The resources of sealwatch's container. Commands in `kubectl exec` count against the limit, and `doctor` needs 100 MB or more.
+# -- sealwatch's container gets these resources. Commands in `kubectl exec` count against the limit, and `doctor` needs
+# 100 MB or more.
 resources:
   requests: { cpu: 50m, memory: 256Mi }
   limits: { memory: 512Mi }
 
-# -- Annotations of the Deployment.
-# @schema strings
+# -- These fields are merged into the startup probe, which gets `/-/healthy` every 2 seconds, up to 30 times.
+# `enabled: false` removes a probe.
+startupProbe: {}
+# -- These fields are merged into the liveness probe, which gets `/-/healthy` every 10 seconds, and waits 5 seconds.
+livenessProbe: {}
+# -- These fields are merged into the readiness probe, which gets `/-/ready` every 10 seconds, and waits 5 seconds.
+readinessProbe: {}
+
+# -- The Deployment gets these annotations.
 deploymentAnnotations: {}
-# -- How many old ReplicaSets the Deployment keeps.
-# @schema { minimum: 0 }
+# -- The Deployment keeps this many old ReplicaSets.
 revisionHistoryLimit: 10
-# -- Annotations of the pods.
-# @schema strings
+# -- The pods get these annotations.
 podAnnotations: {}
-# -- Labels of the pods.
-# @schema strings
+# -- The pods get these labels.
 podLabels: {}
-# -- The pods' `nodeSelector`.
-# @schema strings
+# -- The pods run only on Kubernetes nodes with these labels.
 nodeSelector: {}
-# -- The pods' `tolerations`.
+# -- The pods tolerate these taints.
 tolerations: []
-# -- The pods' `affinity`.
+# -- The scheduler places the pods by these affinity rules.
 affinity: {}
-# -- The pods' `topologySpreadConstraints`.
+# -- The scheduler spreads the pods by these constraints.
 topologySpreadConstraints: []
-# -- The pods' `priorityClassName`.
+# -- The pods have this PriorityClass.
 priorityClassName: ""
-# -- The pods' `runtimeClassName`.
+# -- The pods run with this RuntimeClass.
 runtimeClassName: ""
-# -- The pods' `hostAliases`.
+# -- The pods get these entries in `/etc/hosts`.
 hostAliases: []
-# -- The pods' `dnsConfig`.
+# -- The pods resolve names with these DNS settings.
 dnsConfig: {}
-# -- The pods' `terminationGracePeriodSeconds`.
-# @schema { minimum: 1 }
+# -- A pod has this many seconds to stop before the kubelet kills it.
 terminationGracePeriodSeconds: 30
 
-# -- Environment variables, such as `HTTPS_PROXY`.
-# @schema { items: { type: object, required: [name] } }
+# -- `sealwatch serve` also gets these arguments, such as `--compat-metrics`.
+extraArgs: []
+# -- sealwatch also gets these environment variables, such as `HTTPS_PROXY`.
 extraEnv: []
-# -- Secrets and ConfigMaps whose keys become environment variables.
+# -- The keys of these Secrets and ConfigMaps become environment variables.
 envFrom: []
-# -- More volumes, such as the backup directory or a CA certificate from a ConfigMap.
+# -- The pods also get these volumes, such as the backup directory or a CA certificate from a ConfigMap.
 extraVolumes: []
-# -- Where sealwatch's container mounts the `extraVolumes`.
+# -- sealwatch's container mounts the `extraVolumes` at these paths.
 extraVolumeMounts: []
-# -- The pods' `initContainers`.
+# -- These containers run before sealwatch starts.
 initContainers: []
-# -- Sidecar containers, such as a proxy.
+# -- These containers, such as a proxy, run beside sealwatch.
 extraContainers: []
-# -- More objects of the release, such as an ExternalSecret. A map is used as is; a string is rendered as a Helm template.
-# @schema { items: { type: [object, string] } }
+# -- The release also has these objects, such as an ExternalSecret. The chart uses a map as it is, and renders a string
+# as a Helm template.
 extraObjects: []

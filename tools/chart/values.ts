@@ -1,35 +1,33 @@
-import { isMap, isScalar, parse, parseDocument, type YAMLMap } from "yaml";
-import { ROUTE_GROUPS } from "../../src/web/server/routes.ts";
+import { isMap, isScalar, parseDocument, type YAMLMap } from "yaml";
 import { generatedNote, markdownTable } from "../docs/markdown.ts";
+import { RESTRICTIONS, type Schema } from "./restrictions.ts";
 
 /** A key of values.yaml. Without `help` it only groups other values. */
 type Value = {
   readonly name: string;
+  /** Such as `image.tag`. */
+  readonly path: string;
   readonly byDefault: unknown;
   readonly help: string | undefined;
-  /** What follows `# @schema`: the name of a definition, or a schema in YAML. */
-  readonly restriction: string | undefined;
   readonly inside: readonly Value[];
 };
-
-type Schema = Readonly<Record<string, unknown>>;
 
 /** Throws if a value has no description. */
 export function readValues(valuesYaml: string): readonly Value[] {
   const document = parseDocument(valuesYaml);
-  const valuesOf = (map: YAMLMap): readonly Value[] =>
+  const valuesOf = (map: YAMLMap, prefix: string): readonly Value[] =>
     map.items.flatMap(({ key, value }) => {
       if (!isScalar(key)) return [];
       const name = String(key.value);
+      const path = prefix + name;
       const comment = commentAbove(valuesYaml.slice(0, key.range?.[0]));
-      const help = /(?:^| )-- (?<text>.+?)(?: @schema |$)/u.exec(comment)?.groups?.["text"];
-      const restriction = / @schema (?<text>.+)$/u.exec(comment)?.groups?.["text"];
-      const inside = help === undefined && isMap(value) ? valuesOf(value) : [];
+      const help = /(?:^| )-- (?<text>.+)/u.exec(comment)?.groups?.["text"];
+      const inside = help === undefined && isMap(value) ? valuesOf(value, `${path}.`) : [];
       if (help === undefined && inside.length === 0)
-        throw new Error(`cannot describe the value ${name} of the chart: write "# -- what it is" above it`);
-      return [{ name, byDefault: (map.toJS(document) as Schema)[name], help, restriction, inside }];
+        throw new Error(`cannot describe the value ${path} of the chart: write "# -- what it is" above it`);
+      return [{ name, path, byDefault: (map.toJS(document) as Schema)[name], help, inside }];
     });
-  return isMap(document.contents) ? valuesOf(document.contents) : [];
+  return isMap(document.contents) ? valuesOf(document.contents, "") : [];
 }
 
 /** The comment lines at the end of a text, as one line. */
@@ -43,32 +41,20 @@ const TABLE = /(?<=<!-- prettier-ignore-start -->\n).*(?=<!-- prettier-ignore-en
 
 /** Rewrites the table of values in the chart's README. */
 export function withValuesTable(readme: string, values: readonly Value[]): string {
-  const table = markdownTable(["value", "default", "what it is"], rowsOf(values, ""));
+  const table = markdownTable(["value", "default", "what it is"], rowsOf(values));
   return readme.replace(TABLE, () => `${generatedNote("values.yaml")}\n\n${table}\n`);
 }
 
 /** A longer default would push the descriptions out of sight. */
 const MAX_DEFAULT_LENGTH = 40;
 
-function rowsOf(values: readonly Value[], prefix: string): readonly (readonly string[])[] {
-  return values.flatMap(({ name, byDefault, help, inside }) => {
-    if (help === undefined) return rowsOf(inside, `${prefix}${name}.`);
+function rowsOf(values: readonly Value[]): readonly (readonly string[])[] {
+  return values.flatMap(({ path, byDefault, help, inside }) => {
+    if (help === undefined) return rowsOf(inside);
     const shown = JSON.stringify(byDefault);
-    return [[`\`${prefix}${name}\``, shown.length > MAX_DEFAULT_LENGTH ? "see values.yaml" : `\`${shown}\``, help]];
+    return [[`\`${path}\``, shown.length > MAX_DEFAULT_LENGTH ? "see values.yaml" : `\`${shown}\``, help]];
   });
 }
-
-const DEFINITIONS: Readonly<Record<string, Schema>> = {
-  strings: { additionalProperties: { type: "string" } },
-  duration: { pattern: "^([0-9]+(ms|s|m|h|d))+$" },
-  published: { minItems: 1, uniqueItems: true, items: { enum: ROUTE_GROUPS } },
-};
-
-const SECRET_KEY = {
-  type: "object",
-  description: "A key of a Secret in the release's namespace.",
-  required: ["name", "key"],
-};
 
 const only = (key: string): Schema => ({
   type: "object",
@@ -85,28 +71,32 @@ const SECRET_SOURCE = {
 
 /** values.schema.json. `configuration` is the JSON schema of sealwatch's configuration file. */
 export function valuesSchema(values: readonly Value[], configuration: ConfigSchema): string {
-  const definitions = { ...DEFINITIONS, config: configSchema(configuration) };
-  const group = (members: readonly Value[], more: Schema = {}): Schema => ({
+  const paths = pathsOf(values);
+  const stale = Object.keys(RESTRICTIONS).find((path) => !paths.includes(path));
+  if (stale !== undefined)
+    throw new Error(`cannot restrict ${stale}: values.yaml has no such value; correct tools/chart/restrictions.ts`);
+  const restrictions: typeof RESTRICTIONS = { ...RESTRICTIONS, config: configSchema(configuration) };
+  const group = (members: readonly Value[]): Schema => ({
     type: "object",
     additionalProperties: false,
-    properties: { ...more, ...Object.fromEntries(members.map((value) => [value.name, schemaOf(value)])) },
+    properties: Object.fromEntries(members.map((value) => [value.name, schemaOf(value)])),
   });
-  const schemaOf = ({ byDefault, help, restriction = "{}", inside }: Value): Schema => {
-    if (help === undefined) return group(inside);
-    const restricted = (definitions as Record<string, Schema>)[restriction] ?? (parse(restriction) as unknown);
-    if (typeof restricted !== "object")
-      throw new Error(`cannot restrict a value to "${restriction}": it is not defined`);
-    return { description: help, ...typeOf(byDefault), ...restricted };
-  };
+  const schemaOf = ({ path, byDefault, help, inside }: Value): Schema => ({
+    ...(help === undefined ? group(inside) : { description: help, ...typeOf(byDefault) }),
+    ...restrictions[path],
+  });
   const schema = {
     $schema: "http://json-schema.org/draft-07/schema#",
     $comment: "Generated from values.yaml by `npm run generate`.",
     title: "Values of the sealwatch chart",
-    definitions: { secretKey: SECRET_KEY, secretSource: SECRET_SOURCE },
-    // Helm adds `global` to the values of every chart.
-    ...group(values, { global: { type: "object" } }),
+    definitions: { secretSource: SECRET_SOURCE },
+    ...group(values),
   };
   return `${JSON.stringify(schema, undefined, 2)}\n`;
+}
+
+function pathsOf(values: readonly Value[]): readonly string[] {
+  return values.flatMap(({ path, inside }) => [path, ...pathsOf(inside)]);
 }
 
 function typeOf(byDefault: unknown): Schema {

@@ -87,12 +87,13 @@ What the service account needs for `kubernetes`, pod logs, `secretDelivery` and 
 {{- define "sealwatch.grants" -}}
 {{- $facts := .Files.Get "files/kubernetes-needs.json" | fromJson -}}
 {{- $grants := list -}}
+{{- $hasRuns := not (include "sealwatch.exporterOnly" .) -}}
 {{- range .Values.config.clusters -}}
   {{- $place := default dict .kubernetes -}}
   {{- $needs := list -}}
   {{- $own := dict -}}
   {{- if $place }}{{ $own = include "sealwatch.ownObjects" . | fromJson }}{{ end -}}
-  {{- if and $place (not $place.kubeconfigFile) -}}
+  {{- if and $hasRuns $place (not $place.kubeconfigFile) -}}
     {{- range include "sealwatch.usedSteps" $ | fromJsonArray -}}
       {{- with get $facts.steps . -}}
         {{- if not (and $place.readOnly (eq .kind "action")) }}{{ $needs = concat $needs .needs }}{{ end -}}
@@ -100,7 +101,7 @@ What the service account needs for `kubernetes`, pod logs, `secretDelivery` and 
     {{- end -}}
   {{- end -}}
   {{- $pods := $place | default (eq (toString (.discovery).type) "kubernetes" | ternary .discovery dict) -}}
-  {{- if and $pods $pods.namespace (not $pods.kubeconfigFile) (ne (toString ($.Values.config.serverLogs).pods) "false") -}}
+  {{- if and $pods $pods.namespace (not $pods.kubeconfigFile) (include "sealwatch.readsPodLogs" $) -}}
     {{- $get := dict "verb" "get" "apiGroup" "" "namespace" $pods.namespace -}}
     {{- $grants = append $grants (merge (dict "resource" "pods") $get) -}}
     {{- /* Discovery alone does not tell the names of the pods. */ -}}
@@ -126,7 +127,7 @@ What the service account needs for `kubernetes`, pod logs, `secretDelivery` and 
     {{- if not $placed.type }}{{ $needs = append $needs (dict "on" "namespace" "verb" "get" "apiGroup" "" "resource" "pods") }}{{ end -}}
   {{- end -}}
   {{- $pod := (.restoreDrill).pod -}}
-  {{- if and $pod (not $place.readOnly) (not $place.kubeconfigFile) -}}
+  {{- if and $hasRuns $pod (not $place.readOnly) (not $place.kubeconfigFile) -}}
     {{- if not $pod.kubeconfigFile -}}
       {{- range $facts.scratchPod }}{{ $grants = append $grants (merge (dict "namespace" $pod.namespace) .) }}{{ end -}}
     {{- end -}}

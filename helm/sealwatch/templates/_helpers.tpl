@@ -66,10 +66,52 @@ annotations:
 {{- end -}}
 
 {{- define "sealwatch.containerSecurityContext" -}}
-allowPrivilegeEscalation: false
-readOnlyRootFilesystem: true
-capabilities:
-  drop: [ALL]
+{{- $context := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) -}}
+{{- mergeOverwrite $context (default dict .Values.containerSecurityContext) | toYaml -}}
+{{- end -}}
+
+{{/* The container's three probes. The defaults are here, because the port depends on `config`. */}}
+{{- define "sealwatch.probes" -}}
+{{- $defaults := dict
+  "startupProbe" (dict "httpGet" (dict "path" "/-/healthy" "port" .port) "periodSeconds" 2 "failureThreshold" 30)
+  "livenessProbe" (dict "httpGet" (dict "path" "/-/healthy" "port" .port) "periodSeconds" 10 "timeoutSeconds" 5)
+  "readinessProbe" (dict "httpGet" (dict "path" "/-/ready" "port" .port) "periodSeconds" 10 "timeoutSeconds" 5) -}}
+{{- $probes := dict -}}
+{{- range $name, $probe := $defaults -}}
+  {{- $given := get $.root.Values $name | default dict -}}
+  {{- /* Kubernetes refuses a probe with two handlers, and a scheme in lower case, as other charts take it. */ -}}
+  {{- if or $given.exec $given.tcpSocket }}{{ $_ := unset $probe "httpGet" }}{{ end -}}
+  {{- $probe = mergeOverwrite $probe (omit $given "enabled" | deepCopy) -}}
+  {{- with ($probe.httpGet).scheme }}{{ $_ := set $probe.httpGet "scheme" (upper .) }}{{ end -}}
+  {{- if include "sealwatch.isOn" $given.enabled }}{{ $_ := set $probes $name $probe }}{{ end -}}
+{{- end -}}
+{{- with $probes }}{{ toYaml . }}{{ end -}}
+{{- end -}}
+
+{{/* The container's arguments. A flag whose value the rest of the chart must know cannot come from extraArgs. */}}
+{{- define "sealwatch.args" -}}
+{{- $instead := dict
+  "-c" "write the configuration under `config`"
+  "--config" "write the configuration under `config`"
+  "--web-config-file" "set config.exporter.webConfigFile"
+  "--health-listen" "set config.exporter.webConfigFile, and the probes get a port of their own" -}}
+{{- range $argument := .Values.extraArgs -}}
+  {{- $flag := regexFind "^[^= ]*" $argument -}}
+  {{- with get $instead $flag }}{{ fail (printf "extraArgs cannot have %s, because the Roles and probes would not follow it; %s" $flag .) }}{{ end -}}
+{{- end -}}
+{{- concat (list "serve" "--config" "/etc/sealwatch/config/config.yaml") (default list .Values.extraArgs) | toJson -}}
+{{- end -}}
+
+{{/*
+The metadata of an object for the Prometheus operator. Takes a dict of `root` and `values`, which has `namespace` and
+`labels`.
+*/}}
+{{- define "sealwatch.monitoringMetadata" -}}
+{{- $metadata := dict "root" .root "labels" .values.labels -}}
+{{- if ne (default .root.Release.Namespace .values.namespace) .root.Release.Namespace -}}
+{{- $metadata = merge (dict "namespace" .values.namespace "name" (include "sealwatch.qualifiedName" .root)) $metadata -}}
+{{- end -}}
+{{- include "sealwatch.metadata" $metadata -}}
 {{- end -}}
 
 {{- define "sealwatch.serviceAccountName" -}}
@@ -119,7 +161,7 @@ capabilities:
 {{/* The root file system is read-only, so a directory that snapshots are taken into must be on a volume that is not. */}}
 {{- define "sealwatch.requireWritableBackups" -}}
 {{- $mounts := default list .Values.extraVolumeMounts -}}
-{{- if and .Values.persistence.enabled (not (include "sealwatch.sharedStore" .)) -}}
+{{- if include "sealwatch.usesClaim" . -}}
 {{- $mounts = append $mounts (dict "mountPath" "/var/lib/sealwatch") -}}
 {{- end -}}
 {{- range .Values.config.clusters -}}
@@ -140,15 +182,75 @@ capabilities:
 
 {{/* A published chart has its image's digest in an annotation. That digest applies only to the same repository and tag. */}}
 {{- define "sealwatch.image" -}}
-{{- $tagged := printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) -}}
+{{- $image := printf "%s:%s" .Values.image.repository (default .Chart.AppVersion .Values.image.tag) -}}
 {{- $published := default "" (index .Chart.Annotations "sealwatch/image") -}}
 {{- if .Values.image.digest -}}
-{{- printf "%s@%s" .Values.image.repository .Values.image.digest -}}
-{{- else if hasPrefix (print $tagged "@") $published -}}
-{{- $published -}}
-{{- else -}}
-{{- $tagged -}}
+{{- $image = printf "%s@%s" .Values.image.repository .Values.image.digest -}}
+{{- else if hasPrefix (print $image "@") $published -}}
+{{- $image = $published -}}
 {{- end -}}
+{{- with (.Values.global).imageRegistry | default .Values.image.registry -}}
+{{- $registry := printf "%s/" (trimSuffix "/" .) -}}
+{{- /* As for Docker, the first part of a name is a registry if it has a dot or a port, or is `localhost`. */ -}}
+{{- if not (hasPrefix $registry $image) }}{{ $image = print $registry (regexReplaceAll "^(localhost|[^/]*[.:][^/]*)/" $image "") }}{{ end -}}
+{{- end -}}
+{{- $image -}}
+{{- end -}}
+
+{{/* The pull secrets of `global` and of the chart, as a JSON list of objects with `name`. */}}
+{{- define "sealwatch.imagePullSecrets" -}}
+{{- $secrets := list -}}
+{{- range concat (default list (.Values.global).imagePullSecrets) (default list .Values.imagePullSecrets) -}}
+{{- $secrets = append $secrets (kindIs "string" . | ternary (dict "name" .) .) -}}
+{{- end -}}
+{{- uniq $secrets | toJson -}}
+{{- end -}}
+
+{{/* "true" if nobody can start a run, so that sealwatch is only an exporter, else empty. */}}
+{{- define "sealwatch.exporterOnly" -}}
+{{- $config := .Values.config -}}
+{{- if not (or ($config.access).people ($config.access).groups $config.slack $config.signIn $config.schedule) -}}true{{- end -}}
+{{- end -}}
+
+{{/* "true" if /var/lib/sealwatch is on a claim, else empty. The exporter alone gets one only if the values ask for it, or name a path on it. */}}
+{{- define "sealwatch.usesClaim" -}}
+{{- $isWanted := .Values.persistence.enabled -}}
+{{- if not (kindIs "bool" $isWanted) -}}
+{{- $isNamed := or .Values.persistence.existingClaim (contains "/var/lib/sealwatch" (toYaml .Values.config)) -}}
+{{- $isWanted = or $isNamed (not (include "sealwatch.exporterOnly" .)) -}}
+{{- end -}}
+{{- if and $isWanted (not (include "sealwatch.sharedStore" .)) -}}true{{- end -}}
+{{- end -}}
+
+{{/*
+The `spec` of the claim that this release created earlier, as JSON; empty if there is none. That claim stays in the release
+when the values no longer need it, because Helm deletes what an upgrade leaves out.
+*/}}
+{{- define "sealwatch.earlierClaim" -}}
+{{- $claim := dict -}}
+{{- if .Release.IsUpgrade }}{{ $claim = lookup "v1" "PersistentVolumeClaim" .Release.Namespace (include "sealwatch.fullname" .) }}{{ end -}}
+{{- $isOwn := eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $claim) .Release.Name -}}
+{{- if and $isOwn (not $claim.metadata.deletionTimestamp) -}}
+{{- pick $claim.spec "accessModes" "resources" "storageClassName" | toJson -}}
+{{- else -}}
+{}
+{{- end -}}
+{{- end -}}
+
+{{/* "true" if two pods may run at once, else empty. Without a shared database, each would carry out runs or take snapshots by itself. */}}
+{{- define "sealwatch.podsMayOverlap" -}}
+{{- $isStateless := and (include "sealwatch.exporterOnly" .) (not (include "sealwatch.usesClaim" .)) -}}
+{{- range .Values.config.clusters -}}
+{{- range .backups }}{{ $isStateless = and $isStateless (not .take) }}{{ end -}}
+{{- end -}}
+{{- if or $isStateless (include "sealwatch.sharedStore" .) -}}true{{- end -}}
+{{- end -}}
+
+{{/* "true" if sealwatch reads the logs of Vault's pods, else empty. The exporter alone does so only if `config` asks for it. */}}
+{{- define "sealwatch.readsPodLogs" -}}
+{{- $reads := (.Values.config.serverLogs).pods -}}
+{{- if not (kindIs "bool" $reads) }}{{ $reads = or .Values.config.auditLog (not (include "sealwatch.exporterOnly" .)) }}{{ end -}}
+{{- if $reads -}}true{{- end -}}
 {{- end -}}
 
 {{- define "sealwatch.claimName" -}}
@@ -181,6 +283,7 @@ capabilities:
 {{- if not (include "sealwatch.sharedStore" .) -}}
 {{- $_ := set $own "store" (dict "path" "/var/lib/sealwatch/sealwatch.db") -}}
 {{- end -}}
+{{- if not (include "sealwatch.readsPodLogs" .) }}{{ $_ := set $own "serverLogs" (dict "pods" false) }}{{ end -}}
 {{- $config := mergeOverwrite (deepCopy .Values.config) $own -}}
 {{- if .Values.serviceAccount.tokenAudience -}}
 {{- range $config.clusters -}}

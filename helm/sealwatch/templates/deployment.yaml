@@ -12,7 +12,7 @@ kind: Deployment
 metadata:
   {{- include "sealwatch.metadata" (dict "root" $ "annotations" .Values.deploymentAnnotations) | nindent 2 }}
 spec:
-  {{- if include "sealwatch.sharedStore" . }}
+  {{- if include "sealwatch.podsMayOverlap" . }}
   replicas: {{ .Values.replicas }}
   strategy:
     type: RollingUpdate
@@ -47,7 +47,7 @@ spec:
       automountServiceAccountToken: {{ include "sealwatch.needsApiToken" . }}
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
-      {{- with .Values.imagePullSecrets }}
+      {{- with include "sealwatch.imagePullSecrets" . | fromJsonArray }}
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -87,7 +87,7 @@ spec:
         - name: sealwatch
           image: {{ include "sealwatch.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args: [serve, --config, /etc/sealwatch/config/config.yaml]
+          args: {{ include "sealwatch.args" . }}
           env:
             # For `sealwatch` subcommands in a terminal in the pod.
             - { name: SEALWATCH_CONFIG, value: /etc/sealwatch/config/config.yaml }
@@ -112,18 +112,7 @@ spec:
               containerPort: 9411
               protocol: TCP
             {{- end }}
-          startupProbe:
-            httpGet: { path: /-/healthy, port: {{ $probePort }} }
-            periodSeconds: 2
-            failureThreshold: 30
-          livenessProbe:
-            httpGet: { path: /-/healthy, port: {{ $probePort }} }
-            periodSeconds: 10
-            timeoutSeconds: 5
-          readinessProbe:
-            httpGet: { path: /-/ready, port: {{ $probePort }} }
-            periodSeconds: 10
-            timeoutSeconds: 5
+          {{- include "sealwatch.probes" (dict "root" $ "port" $probePort) | nindent 10 }}
           securityContext:
             {{- include "sealwatch.containerSecurityContext" . | nindent 12 }}
           resources:
@@ -160,7 +149,7 @@ spec:
             name: {{ include "sealwatch.fullname" . }}-runbooks
         {{- if not (include "sealwatch.sharedStore" .) }}
         - name: store
-          {{- if .Values.persistence.enabled }}
+          {{- if include "sealwatch.usesClaim" . }}
           persistentVolumeClaim:
             claimName: {{ include "sealwatch.claimName" . }}
           {{- else }}

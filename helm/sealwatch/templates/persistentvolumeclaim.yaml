@@ -1,19 +1,21 @@
-{{- if and .Values.persistence.enabled (not .Values.persistence.existingClaim) (not (include "sealwatch.sharedStore" .)) }}
-{{- $annotations := deepCopy (default dict .Values.persistence.annotations) }}
-{{- if include "sealwatch.isOn" .Values.persistence.keep }}
-{{- $_ := set $annotations "helm.sh/resource-policy" "keep" }}
+{{- $persistence := .Values.persistence }}
+{{- $spec := dict }}
+{{- if and (include "sealwatch.usesClaim" .) (not $persistence.existingClaim) }}
+  {{- $spec = dict "accessModes" $persistence.accessModes "resources" (dict "requests" (dict "storage" $persistence.size)) }}
+  {{- with $persistence.storageClass }}{{ $_ := set $spec "storageClassName" . }}{{ end }}
+{{- else }}
+  {{- $spec = include "sealwatch.earlierClaim" . | fromJson }}
+{{- end }}
+{{- if $spec }}
+{{- $annotations := deepCopy (default dict $persistence.annotations) }}
+{{- if include "sealwatch.isOn" $persistence.keep }}
+  {{- /* Argo CD cannot look the claim up, and would prune it once the values no longer need it. */}}
+  {{- $annotations = merge (dict "helm.sh/resource-policy" "keep") $annotations (dict "argocd.argoproj.io/sync-options" "Prune=false") }}
 {{- end }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   {{- include "sealwatch.metadata" (dict "root" $ "annotations" $annotations) | nindent 2 }}
 spec:
-  accessModes:
-    {{- toYaml .Values.persistence.accessModes | nindent 4 }}
-  {{- with .Values.persistence.storageClass }}
-  storageClassName: {{ . | quote }}
-  {{- end }}
-  resources:
-    requests:
-      storage: {{ .Values.persistence.size }}
+  {{- toYaml $spec | nindent 2 }}
 {{- end }}

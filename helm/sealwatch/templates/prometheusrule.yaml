@@ -51,7 +51,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  {{- include "sealwatch.metadata" (dict "root" $ "labels" .Values.prometheusRule.labels) | nindent 2 }}
+  {{- include "sealwatch.monitoringMetadata" (dict "root" $ "values" .Values.prometheusRule) | nindent 2 }}
 spec:
   groups:
     {{- toYaml $groups | nindent 4 }}

@@ -1,9 +1,19 @@
 {{- if .Values.serviceMonitor.enabled }}
+{{- $namespace := default .Release.Namespace .Values.serviceMonitor.namespace }}
+{{- $isElsewhere := ne $namespace .Release.Namespace }}
+{{- $tls := default dict .Values.serviceMonitor.tlsConfig }}
+{{- if and $isElsewhere (or .Values.serviceMonitor.basicAuth $tls.ca $tls.cert $tls.keySecret) }}
+  {{- fail (printf "cannot put the ServiceMonitor into %s: the operator would look there for the Secrets and ConfigMaps of serviceMonitor.tlsConfig and serviceMonitor.basicAuth, but the chart expects them in %s; unset serviceMonitor.namespace, or write your own ServiceMonitor in extraObjects" $namespace .Release.Namespace) }}
+{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  {{- include "sealwatch.metadata" (dict "root" $ "labels" .Values.serviceMonitor.labels) | nindent 2 }}
+  {{- include "sealwatch.monitoringMetadata" (dict "root" $ "values" .Values.serviceMonitor) | nindent 2 }}
 spec:
+  {{- if $isElsewhere }}
+  namespaceSelector:
+    matchNames: [{{ quote .Release.Namespace }}]
+  {{- end }}
   selector:
     matchLabels:
       {{- include "sealwatch.selectorLabels" . | nindent 6 }}
@@ -19,7 +29,7 @@ spec:
       scheme: https
       {{- /* Prometheus connects to the pod's IP address, which is in no certificate. */}}
       tlsConfig:
-        {{- merge (deepCopy (default dict .Values.serviceMonitor.tlsConfig)) (dict "serverName" (include "sealwatch.serviceHost" .)) | toYaml | nindent 8 }}
+        {{- merge (deepCopy $tls) (dict "serverName" (include "sealwatch.serviceHost" .)) | toYaml | nindent 8 }}
       {{- end }}
       {{- with .Values.serviceMonitor.basicAuth }}
       basicAuth:

@@ -12,7 +12,7 @@ import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../../support/temporary-directory.ts";
 import { CUSTOM_KINDS, defineKinds } from "./custom-kinds.ts";
 import { helm } from "./helm.ts";
-import { CHART, cluster, helmWith, render, type Manifest } from "./render.ts";
+import { access, CHART, cluster, helmWith, render, type Manifest } from "./render.ts";
 
 /** The chart of the first release, 7653b10. */
 const RELEASED = "test/fixtures/released-chart";
@@ -31,6 +31,7 @@ const EVERYTHING = {
   config: {
     externalUrl: "https://sealwatch.example.org",
     alertmanager: { token: TOKEN },
+    access,
     clusters: [
       cluster({
         discovery: { type: "kubernetes", namespace: "vault" },
@@ -75,10 +76,23 @@ const MATRIX = [
       },
     },
   },
+  {
+    name: "the keys of prometheus-community's charts",
+    values: {
+      global: { imageRegistry: "mirror.example.org", imagePullSecrets: ["shared"] },
+      serviceMonitor: { enabled: true, namespace: "grafana" },
+      prometheusRule: { enabled: true, namespace: "grafana" },
+      containerSecurityContext: { runAsUser: 2000, capabilities: { add: ["NET_BIND_SERVICE"] } },
+      startupProbe: { enabled: false },
+      livenessProbe: { tcpSocket: { port: "http" } },
+      readinessProbe: { httpGet: { scheme: "http", httpHeaders: [] } },
+      extraArgs: ["--compat-metrics"],
+    },
+  },
   { name: "OpenShift's random user", values: { fixedUser: false } },
   {
     name: "a read-only installation",
-    values: { config: { clusters: [cluster({ kubernetes: { ...KUBERNETES, readOnly: true } })] } },
+    values: { config: { access, clusters: [cluster({ kubernetes: { ...KUBERNETES, readOnly: true } })] } },
   },
   {
     name: "an authority of one's own, and a login",

@@ -6,10 +6,11 @@ import { parse, parseAllDocuments } from "yaml";
 import { Config } from "../../../src/config/schema.ts";
 import { describeWith } from "../../support/real.ts";
 import { helm } from "./helm.ts";
-import { cluster } from "./render.ts";
+import { access, cluster } from "./render.ts";
 
 const CHART = "helm/sealwatch";
 const FULL = "test/system/helm/full-values.yaml";
+const PEOPLE = ["--set-json", `config.access=${JSON.stringify(access)}`];
 
 type Named = { readonly name: string };
 type Probe = { readonly httpGet: { readonly path: string; readonly port: string } };
@@ -157,7 +158,7 @@ describeWith(["helm"], "the chart under the real helm", () => {
     });
 
     it("are refused: several pods on one file", async () => {
-      const { stderr } = await helm(["template", "release", CHART, "--set", "replicas=2"]);
+      const { stderr } = await helm(["template", "release", CHART, ...PEOPLE, "--set", "replicas=2"]);
 
       expect(stderr).toContain("several replicas need a database that they share");
     });
@@ -170,7 +171,7 @@ describeWith(["helm"], "the chart under the real helm", () => {
   });
 
   describe.each([
-    { name: "its own values", args: [] },
+    { name: "its own values and a person", args: PEOPLE },
     { name: "every value set", args: ["--values", FULL] },
   ])("the chart with $name", ({ args }) => {
     let release: Release;
@@ -275,7 +276,6 @@ describeWith(["helm"], "the chart under the real helm", () => {
         "ConfigMap",
         "ConfigMap",
         "Deployment",
-        "PersistentVolumeClaim",
         "Service",
         "ServiceAccount",
       ]);
@@ -287,8 +287,8 @@ describeWith(["helm"], "the chart under the real helm", () => {
       expect(release.one("ConfigMap", "-runbooks").data).toEqual({});
     });
 
-    it("keep the store on a volume that outlives an uninstall", async () => {
-      const release = await render();
+    it("keep the store on a volume that outlives an uninstall, once someone can start a run", async () => {
+      const release = await render(...PEOPLE);
       const claim = release.one("PersistentVolumeClaim");
 
       expect(release.pod.volumes).toContainEqual({
@@ -442,6 +442,12 @@ describeWith(["helm"], "the chart under the real helm", () => {
     it("that an older release does not have changes nothing, as after `helm upgrade --reuse-values`", async () => {
       const added = [
         "fixedUser",
+        "image.registry",
+        "global.imageRegistry",
+        "containerSecurityContext",
+        "extraArgs",
+        "prometheusRule.namespace",
+        "serviceMonitor.namespace",
         "serviceAccount.tokenAudience",
         "serviceMonitor.scheme",
         "serviceMonitor.tlsConfig",
@@ -489,7 +495,7 @@ describeWith(["helm"], "the chart under the real helm", () => {
     });
 
     it("persistence.enabled: false keeps the store in the pod", async () => {
-      const release = await render("--set", "persistence.enabled=false");
+      const release = await render(...PEOPLE, "--set", "persistence.enabled=false");
 
       expect(release.all("PersistentVolumeClaim")).toEqual([]);
       expect(release.pod.volumes).toContainEqual({ name: "store", emptyDir: {} });
@@ -527,13 +533,16 @@ describeWith(["helm"], "the chart under the real helm", () => {
 
   describe("the chart's notes", () => {
     it("warn when the record of runs is lost with the pod", async () => {
-      expect(await notes("--set", "persistence.enabled=false")).toContain("WARNING: persistence.enabled is false");
+      expect(await notes(...PEOPLE, "--set", "persistence.enabled=false")).toContain(
+        "WARNING: persistence.enabled is false",
+      );
+      expect(await notes(...PEOPLE)).not.toContain("WARNING");
       expect(await notes()).not.toContain("WARNING");
     });
 
     it.each([
       { name: "with Slack", args: ["--values", FULL] },
-      { name: "without Slack", args: [] },
+      { name: "without Slack", args: PEOPLE },
     ])("say $name that terminals in the pod are one person, so that no two can agree there", async ({ args }) => {
       const text = await notes(...args);
 
@@ -565,7 +574,7 @@ describeWith(["helm"], "the chart under the real helm", () => {
     });
 
     it("say which clusters are watched, and what is not configured", async () => {
-      const text = await notes();
+      const text = await notes(...PEOPLE);
 
       expect(text).toContain("sealwatch watches: vault (3 nodes)");
       expect(text).toContain("Slack is not configured");
@@ -593,7 +602,7 @@ describe("the chart's schema", () => {
     const [, table = ""] = (await readFile(join(CHART, "README.md"), "utf8")).split("\n## Values\n");
     const rows = [...table.matchAll(/^\| `(.+?)` \| .+? \| (.+) \|$/gmu)].map(([, name, help]) => `${name}: ${help}`);
 
-    expect(rows).toContain("image.tag: Default: the chart's appVersion.");
+    expect(rows).toContain("image.tag: The tag defaults to the chart's appVersion.");
     expect(rows).toEqual(rowsOf(schema, []));
   });
 
@@ -601,8 +610,7 @@ describe("the chart's schema", () => {
     const schema = JSON.parse(await readFile(join(CHART, "values.schema.json"), "utf8")) as { properties: object };
     const values = parse(await readFile(join(CHART, "values.yaml"), "utf8")) as object;
 
-    // Helm itself adds `global` to the values of every chart.
-    expect(Object.keys(schema.properties).sort()).toEqual([...Object.keys(values), "global"].sort());
+    expect(Object.keys(schema.properties)).toEqual(Object.keys(values));
   });
 });
 

@@ -5,6 +5,7 @@ import { parseAllDocuments, stringify } from "yaml";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../../support/temporary-directory.ts";
 import { helm } from "./helm.ts";
+import { access } from "./render.ts";
 
 type Manifest = {
   readonly kind: string;
@@ -75,7 +76,7 @@ describeWith(["helm"], "the chart, when nodes are discovered among pods", () => 
   });
 
   it("lets it read the pods' logs unless that is turned off", async () => {
-    const { of } = await render([], { config: { clusters: [{ name: "prod", discovery: POD_DISCOVERY }] } });
+    const { of } = await render([], { config: { clusters: [{ name: "prod", discovery: POD_DISCOVERY }], access } });
 
     expect(of("Role")[1]).toMatchObject({
       metadata: { namespace: "vault" },

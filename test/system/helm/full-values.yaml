@@ -1,3 +1,5 @@
+global:
+  imagePullSecrets: [shared]
 image:
   repository: registry.example.org/sealwatch
   tag: "1.2.3"
@@ -110,6 +112,11 @@ alertmanagerConfig:
 dashboards:
   enabled: false
 podSecurityContext: { supplementalGroups: [2000] }
+containerSecurityContext: { readOnlyRootFilesystem: true }
+startupProbe: { failureThreshold: 60 }
+livenessProbe: { initialDelaySeconds: 5 }
+readinessProbe: { periodSeconds: 5 }
+extraArgs: []
 deploymentAnnotations: { team: platform }
 revisionHistoryLimit: 0
 runtimeClassName: gvisor

@@ -41,6 +41,9 @@ export async function render(values: object, ...args: readonly string[]): Promis
   return { text, all, of: (kind) => all.filter((manifest) => manifest.kind === kind) };
 }
 
+/** With this `access` someone can start a run, so that the chart installs more than the exporter. */
+export const access = { people: [{ name: "alice", role: "approver", cli: "alice" }] };
+
 /** A cluster of the configuration whose node never responds. */
 export function cluster(more: object = {}): object {
   return { name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:1" }], ...more };

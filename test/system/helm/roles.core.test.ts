@@ -11,7 +11,7 @@ import type { Grant } from "../../../src/vocabulary/kubernetes-role.ts";
 import { describeWith } from "../../support/real.ts";
 import { SHIPPED_FILES, shippedFile } from "../../support/shipped-files.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { cluster, render, type Rendered } from "./render.ts";
+import { access, cluster, render, type Rendered } from "./render.ts";
 
 type Rule = Readonly<Record<"apiGroups" | "resources" | "verbs", string[]>> & { readonly resourceNames?: string[] };
 
@@ -99,7 +99,7 @@ const NESTED = runbook(
 );
 
 const values = (clusters: readonly object[], runbooks: object = {}, more: object = {}) => ({
-  config: { clusters },
+  config: { clusters, access },
   runbooks,
   ...more,
 });
@@ -129,6 +129,7 @@ describeWith(["helm"], "the chart's Roles", () => {
       values: {
         config: {
           clusters: [cluster(pods)],
+          access,
           serverLogs: { pods: false },
           exporter: { hardening: { kubernetesNodes: true } },
         },

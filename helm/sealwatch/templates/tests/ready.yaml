@@ -16,7 +16,8 @@ spec:
   enableServiceLinks: false
   securityContext:
     {{- include "sealwatch.podSecurityContext" . | nindent 4 }}
-  {{- range $key, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" }}
+  {{- $pullSecrets := include "sealwatch.imagePullSecrets" . | fromJsonArray }}
+  {{- range $key, $value := set (pick .Values "nodeSelector" "tolerations") "imagePullSecrets" $pullSecrets }}
   {{- with $value }}
   {{ $key }}:
     {{- toYaml . | nindent 4 }}
