@@ -79,7 +79,6 @@ import { metric } from "./checks/metric.ts";
 import { mountStatus } from "./checks/mount-status.ts";
 import { mounts } from "./checks/mounts.ts";
 import { oldestRequests } from "./checks/oldest-requests.ts";
-import { newMember } from "./checks/new-member.ts";
 import { openNodes } from "./checks/open-nodes.ts";
 import { otherNodes } from "./checks/other-nodes.ts";
 import { prometheusQuery } from "./checks/prometheus-query.ts";
@@ -100,7 +99,6 @@ import { readAccess } from "./checks/sealwatch-read-access.ts";
 import { serverLog } from "./checks/server-log.ts";
 import { stability } from "./checks/stability.ts";
 import { staleNodes } from "./checks/cluster-stale-nodes.ts";
-import { survivors } from "./checks/survivors.ts";
 import { token } from "./checks/token.ts";
 import { upgradeOrder } from "./checks/upgrade-order.ts";
 import { versions } from "./checks/versions.ts";
@@ -164,7 +162,6 @@ const CHECKS = [
   mountStatus,
   mounts,
   oldestRequests,
-  newMember,
   withBlindSpot(openNodes),
   otherNodes,
   prometheusQuery,
@@ -183,7 +180,6 @@ const CHECKS = [
   serverLog,
   stability,
   staleNodes,
-  survivors,
   token,
   upgradeOrder,
   withBlindSpot(versions),

@@ -144,6 +144,8 @@ type RunnerCommand =
     })
   /** The instance `from` is dead. `driver` takes its run over, unless another instance was faster. */
   | { readonly type: "take-over"; readonly driver: string; readonly from?: string }
+  /** The run's runbook needs something that this version or its configuration lacks. */
+  | { readonly type: "note-unusable"; readonly text: string }
   | { readonly type: "note-alert"; readonly status: "firing" | "resolved" }
   /** Time has passed: deadlines and expiry times are compared with `at`. */
   | { readonly type: "tick" };

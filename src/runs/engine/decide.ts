@@ -118,6 +118,8 @@ function decideOpen(command: Exclude<RunCommand, { type: "start" }>, run: OpenRu
       return addNote(command);
     case "attach":
       return attach(command);
+    case "note-unusable":
+      return noteUnusable(command, run);
     case "note-alert":
       return noteAlert(command, run, program);
     case "tick":
@@ -168,6 +170,11 @@ function tick(command: Command<"tick">, run: OpenRun, program: Program): Decisio
   if (phase.name === "gate") return emit(...expireVotes(phase.gate, at));
   if (phase.name === "waiting" && at >= phase.deadline) return emit(...timeOut(phase, run, { at, program }));
   return nothing;
+}
+
+/** Every instance tries such a run again and again, and the run says so once. */
+function noteUnusable({ text, at }: Command<"note-unusable">, { unusable }: OpenRun): Decision {
+  return unusable === undefined ? emit({ type: "Said", kind: "unusable", at, text, by: undefined }) : nothing;
 }
 
 /** A call that the dead instance may have made is probed, NEVER simply repeated. */

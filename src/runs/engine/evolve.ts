@@ -183,12 +183,14 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
     driver,
     epoch: run.epoch + 1,
     phase: afterTakeover(run.phase, at),
+    unusable: undefined,
   }),
   Said: (run, { type: _type, annotations: _annotations, votesExpired, restored, backTo, ...note }) => ({
     ...noted(
       votesExpired ? afterVotesExpired(run, note.at) : run,
       backTo === undefined ? note : { ...note, kind: "decision" },
     ),
+    ...(note.kind === "unusable" && { unusable: note.text }),
     ...(restored && { gatesAtRestore: run.gates.length }),
     ...(backTo !== undefined && rewound(run, backTo)),
   }),

@@ -350,6 +350,8 @@ type RunBase = WithBriefings & {
     Pick<RunBase, "steps" | "results" | "blocks" | "briefings" | "stops" | "gates" | "answeredRound"> | undefined;
   /** Unset if the run began before events had annotations (stored-annotations.ts). */
   readonly annotated?: true;
+  /** Why no instance can continue the run. An instance that takes the run over clears this. */
+  readonly unusable?: string | undefined;
   /** How often each step had begun before a changed answer or a new round. Later attempts continue from that number. */
   readonly undone?: readonly UndoneStep[];
   readonly cancelling: Cancelling | undefined;
@@ -404,6 +406,7 @@ export type NoteKind =
   | "token-revoked"
   | "token-unverified"
   | "no-effect"
+  | "unusable"
   | "log"
   | "joined"
   | "assigned"

@@ -16,7 +16,15 @@ import { showValues, type Program, type ScopeValues, type StepProgram, type Step
 import type { Values } from "../engine/run.ts";
 
 /** A runbook uses something that this version or its configuration does not have. */
-export class UnusableRunbookError extends FailureError {}
+export class UnusableRunbookError extends FailureError {
+  /** For a run that has begun: it stores its runbook's text, but not the checks and calls that the text names. */
+  get withAdvice(): string {
+    return `${this.message}; restore the \`calls\` or the version of sealwatch that the run began with, or abort the run`;
+  }
+}
+
+/** One missing check can cause a problem in every step that reads it. */
+const MAX_PROBLEMS = 3;
 
 /** Throws `UnusableRunbookError`, with reason `refused`. */
 export function compileProgram(
@@ -27,10 +35,11 @@ export function compileProgram(
 ): Program {
   const compilation = compileRunbook(runbook, declarations, included);
   if (!compilation.ok) {
+    const problems = [...new Set(compilation.problems.map(({ message }) => message))].slice(0, MAX_PROBLEMS);
     throw new UnusableRunbookError({
       reason: "refused",
       retryable: false,
-      message: `cannot carry out runbook ${runbook.id}: ${compilation.problems.map(({ message }) => message).join("; ")}`,
+      message: `cannot carry out runbook ${runbook.id}: ${problems.join("; ")}`,
     });
   }
   const steps = [...compilation.compiled.steps].map(([path, step]): [string, StepProgram] => [

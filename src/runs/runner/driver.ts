@@ -8,6 +8,7 @@ import type { RunCommand } from "../engine/commands.ts";
 import { effects, wakeAt, type Effect } from "../engine/effects.ts";
 import type { FinishedRun, OpenRun } from "../engine/run.ts";
 import { createCallProgress } from "./call-progress.ts";
+import { UnusableRunbookError } from "./compile-program.ts";
 import { pauseAfter, timeLimit } from "./effect-timing.ts";
 import { executeEffect, type EffectDeps } from "./execute-effect.ts";
 import { guardCluster } from "./guarded-cluster.ts";
@@ -177,10 +178,16 @@ class DriverState {
     const strayCall = run.phase.name === "attempted" && run.phase.attempt.holder !== holder;
     if (run.driver === holder && !strayCall) return true;
     if (run.driver !== holder && (await holders.isAlive(run.driver, clock.now()))) return false;
-    logger.info("taking over a run", { run: run.id });
     // Heartbeat first: otherwise two instances that were both suspended would keep taking the run from each other.
     await holders.beat(holder, clock.now());
-    await timeline.dispatch(run.id, { type: "take-over", driver: holder, from: run.driver, at: clock.now() });
+    try {
+      await timeline.dispatch(run.id, { type: "take-over", driver: holder, from: run.driver, at: clock.now() });
+    } catch (error) {
+      if (error instanceof UnusableRunbookError)
+        await timeline.dispatch(run.id, { type: "note-unusable", text: error.withAdvice, at: clock.now() });
+      throw error;
+    }
+    logger.info("took over a run", { run: run.id });
     this.wake(run.id);
     return false;
   }

@@ -57,13 +57,9 @@ type RunServiceDeps = Omit<DriverDeps, "timeline" | "mutex" | "changed"> & {
 /** `begin` resumes the open runs; `stop` leaves them for the next instance. */
 export type RunningService = RunService & Pick<Driver, "stop"> & { readonly begin: () => Promise<void> };
 
-/**
- * An open run stores its runbook's text but not the configured calls that it uses, so the runbook can become unusable.
- */
 function refuseIfUnusable(error: unknown) {
   if (!(error instanceof UnusableRunbookError)) throw error;
-  const advice = "restore the `calls` or the version of sealwatch that the run began with, or abort the run";
-  return { ok: false, code: "not-now", why: `${error.message}; ${advice}` } as const;
+  return { ok: false, code: "not-now", why: error.withAdvice } as const;
 }
 
 export function createRunService(deps: RunServiceDeps): RunningService {

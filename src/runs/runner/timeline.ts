@@ -106,7 +106,7 @@ function programFor(command: RunCommand, loaded: LoadedRun | undefined, programO
   try {
     return programOf(loaded.run);
   } catch (error) {
-    if (command.type === "abort" || isEnding(loaded)) return NO_PROGRAM;
+    if (command.type === "abort" || command.type === "note-unusable" || isEnding(loaded)) return NO_PROGRAM;
     throw error;
   }
 }

@@ -64,11 +64,11 @@ function addsText(run: AnyRun, { status, text = "" }: StepRecord): boolean {
 
 /**
  * Notes about a call's token, a repeated call and recorded log lines appear only under Details. The first screen quotes
- * the current log lines instead.
+ * the current log lines instead, and has a banner while the run is unusable.
  */
 export function isDetailNote(run: AnyRun, note: Note): boolean {
   return (
-    ["token-revoked", "token-unverified", "no-effect", "log"].includes(noteKind(run, note) ?? "") ||
+    ["token-revoked", "token-unverified", "no-effect", "log", "unusable"].includes(noteKind(run, note) ?? "") ||
     isOutdatedWarning(run, note)
   );
 }

@@ -53,9 +53,10 @@ export function screenOf(run: AnyRun, { now, facts, findRunbook }: ScreenContext
   };
 }
 
-export function bannersOf({ dryRun, drill }: AnyRun): readonly string[] {
-  if (dryRun) return ["Dry run: it only reads and plans, and changes nothing."];
-  return drill ? [DRILL_WARNING] : [];
+export function bannersOf({ status, unusable, cancelling, dryRun, drill }: AnyRun): readonly string[] {
+  const halt = status === "open" && cancelling === undefined && unusable !== undefined ? [unusable] : [];
+  if (dryRun) return [...halt, "Dry run: it only reads and plans, and changes nothing."];
+  return drill ? [...halt, DRILL_WARNING] : halt;
 }
 
 const PREFIXES: Readonly<Partial<Record<Phase["name"], string>>> = {

@@ -28,7 +28,7 @@ export function runCard(run: AnyRun, runContext: RunContext, remarks: readonly B
     run.status === "open" ? [describeRunStatus(run), ...statusLines(run, runContext)].join("\n") : outcomeLine(run);
   const blocks: readonly Block[] = [
     header(`${formatModePrefix(run)}${run.runbook.title} (${run.cluster})`),
-    ...screen.banners.map((banner) => section(`:warning: ${banner}`)),
+    ...screen.banners.map((banner) => section(`:warning: ${line(banner, 1000)}`)),
     ...situationBlocks(screen, run),
     ...blockerBlocks(run, runContext),
     ...remarks,

@@ -334,21 +334,6 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
     with: () => ({ name: "vault_core_active", labels: 'cluster="checks"' }),
     gives: () => ({ found: true, value: 1, samples: 1, not_numbers: 0, sum: 1, max: 1 }),
   },
-  "vault.new-member": {
-    with: () => ({ known: "vault-0, vault-1" }),
-    gives: () => ({
-      joined: true,
-      id: "vault-2",
-      name: "vault-2",
-      address: expect.stringMatching(/^127\.0\.0\.1:\d+$/u),
-      voter: true,
-      healthy: true,
-      lag: whole(0, 100),
-      caught_up: true,
-      ready: true,
-      members: 1,
-    }),
-  },
   "vault.open-nodes": {
     with: NOTHING,
     gives: () => ({
@@ -453,20 +438,6 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
         disagreeing_names: [],
       }),
   },
-  "vault.survivors": {
-    with: NOTHING,
-    gives: () =>
-      expect.objectContaining({
-        survivor_names: NODES,
-        lost_names: [],
-        untold_names: [],
-        newest_index: whole(1),
-        complete: true,
-        peers_json: expect.stringMatching(
-          /^\[\n {2}\{"id":"vault-0","address":"127\.0\.0\.1:\d+","non_voter":false\},\n/u,
-        ),
-      }),
-  },
   "vault.token": {
     with: ({ accessor }) => ({ accessor }),
     gives: () => ({
@@ -540,7 +511,6 @@ const DEGRADE_WHEN_DENIED = [
   "vault.audit-writes",
   "vault.cluster-ports",
   "vault.disks",
-  "vault.survivors",
   "vault.root-generation",
 ];
 
@@ -628,10 +598,8 @@ describeWith(["openbao", "openssl"], "the checks of Vault on a real cluster", ()
     });
   });
 
-  it("vault.survivors and vault.cluster-ports do without a token, and know less", async () => {
+  it("vault.cluster-ports does without a token, and knows less", async () => {
     const context = await contextWith(undefined);
-    const left = await checkNamed("vault.survivors").read(context, {});
-    expect(left).toMatchObject({ survivor_names: NODES, complete: false, newest_index: whole(1) });
     const ports = await checkNamed("vault.cluster-ports").read(context, {});
     expect(ports).toMatchObject({ reached_names: [facts.active], closed_names: [] });
   });

@@ -7,7 +7,6 @@ import { sealNode } from "../../../src/actions/changes/seal-node.ts";
 import { stepDown } from "../../../src/actions/changes/step-down.ts";
 import { clusterNodes } from "../../../src/actions/checks/cluster-nodes.ts";
 import { raftPeers } from "../../../src/actions/checks/raft-peers.ts";
-import { survivors } from "../../../src/actions/checks/survivors.ts";
 import { upgradeOrder } from "../../../src/actions/checks/upgrade-order.ts";
 import { diagnosisServices } from "../../../src/app/diagnose.ts";
 import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
@@ -119,10 +118,9 @@ it.each(SEEDS.filter((seed) => generateCluster(seed).tolerance >= 0))(
 const LEADERLESS = SEEDS.filter((seed) => generateCluster(seed).tolerance < 0);
 
 it.each(LEADERLESS)("seed %i: status and checks agree on what brings a leader back", async (seed) => {
-  const { setting, sealed, stopped, voters, needed, tolerance } = generateCluster(seed);
+  const { sealed, voters, needed, tolerance } = generateCluster(seed);
   await using fixture = await startEnvironment(generateCluster(seed));
   const nodes = await clusterNodes.read(fixture.context, {});
-  const isDrafted = await survivors.read(fixture.context, {}).then(Boolean, () => false);
   for (const name of sealed) fixture.simulated.unseal(name);
   const wasEnough = fixture.simulated.leader() !== undefined;
 
@@ -136,7 +134,6 @@ it.each(LEADERLESS)("seed %i: status and checks agree on what brings a leader ba
   expect(fixture.found.filter((name) => name.startsWith("majority-"))).toEqual([
     wasEnough ? "majority-sealed" : "majority-lost",
   ]);
-  expect(isDrafted).toBe(!wasEnough && setting.storage === "raft" && stopped.length < setting.nodes);
 });
 
 /**
@@ -175,15 +172,6 @@ it("no-leader never comes to peers.json while unsealing or starting nodes restor
 });
 
 const THREE = { product: "vault" as const, nodes: 3, nonVoters: [] };
-
-it("the last heartbeat of a dead leader is no sign of life", async () => {
-  await using fixture = await startEnvironment(
-    { setting: { ...THREE, storage: "raft" }, sealed: [], stopped: ["vault-1", "vault-0"] },
-    1000,
-  );
-
-  expect(await survivors.read(fixture.context, {})).toMatchObject({ survivor_names: ["vault-2"] });
-});
 
 it("the gate of a seal says that a node beyond reach can serve alone on shared storage", async () => {
   await using fixture = await startEnvironment({

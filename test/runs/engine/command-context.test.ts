@@ -23,7 +23,7 @@ describe("the commands of a run", () => {
     ["vault.seal-status", { address: "https://b" }, [KNOWN, "https://b"]],
     ["vault.cluster-nodes", { api, balancer: "" }, [KNOWN, "https://b"]],
     ["vault.cluster-nodes", { api, balancer: "a" }, ["NODE_ADDRESS", "https://b"]],
-    ["vault.new-member", { address: "https://b:8201" }, [KNOWN, "NODE_ADDRESS"]],
+    ["vault.raft-peers", { address: "https://b:8201" }, [KNOWN, "NODE_ADDRESS"]],
   ])("follow %s with %j", (check, result, addresses) => {
     expect(commandAfter(check, result, "unseal").match(/(?<=-address=).*/gu)).toEqual(addresses);
   });

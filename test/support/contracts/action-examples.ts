@@ -52,7 +52,6 @@ const EXAMPLES: Partial<Inputs> & Pick<Inputs, WithRequiredInput> = {
   "vault.lease-prefix": { prefix: "auth/userpass/login/alice" },
   "vault.leases": { prefix: "auth/userpass/login/alice/" },
   "vault.metric": { name: "vault_expire_num_leases" },
-  "vault.new-member": { known: "raft-0, raft-1" },
   "vault.quota": { name: "everybody" },
   "vault.raft-peers": { node: TARGET },
   "vault.raft-remove-peer": { node: TARGET },

@@ -1,9 +1,8 @@
-import { mkdir, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { PEOPLE } from "../../support/slack-people.ts";
 import { ROLE } from "../../support/postgresql.ts";
-import { releasedFiles } from "../releases/released-files.ts";
 
 export const CHANNEL = "C0VAULT";
 export const ROLE_ID = "sealwatch-login";
@@ -47,11 +46,11 @@ const RUNBOOKS = [
   },
 ];
 
-/** Of the shipped runbooks only `sealed-node` of 1.1.0 is offered: with others, random clicks would remove a peer. */
+/** Offers a `sealed-node` without the recovery loop, in which random clicks would remove a peer. */
 export async function writeRunbooks(directory: string): Promise<void> {
   const folder = join(directory, "runbooks");
   await mkdir(folder);
-  await writeFile(join(folder, "sealed-node.yaml"), releasedFiles("1.1.0")["runbooks/sealed-node.yaml"]);
+  await copyFile(new URL("../../fixtures/chaos-sealed-node.yaml", import.meta.url), join(folder, "sealed-node.yaml"));
   for (const runbook of RUNBOOKS)
     await writeFile(join(folder, `${runbook.id}.yaml`), JSON.stringify({ ...TEXTS, inputs: INPUTS, ...runbook }));
 }

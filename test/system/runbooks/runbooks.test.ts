@@ -2,7 +2,6 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import { policyFor } from "../../../src/actions/policy.ts";
 import { actions, checks } from "../../../src/actions/registry.ts";
-import { MEMBERS_POLICY } from "../../../src/actions/shared/raft.ts";
 import { losesData } from "../../../src/vocabulary/remedy.ts";
 import { findSecret } from "../../../src/lib/secret.ts";
 import { isRequired } from "../../../src/vocabulary/vault-policy.ts";
@@ -98,7 +97,7 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
 function policyNeeded(runbook: Runbook): ReturnType<typeof policyFor> {
   expect(runbook.steps).not.toEqual([]);
   const withoutDiagnosis = [...checks].map(([name, check]) => {
-    const policy = name === "vault.survivors" ? MEMBERS_POLICY : name.startsWith("cluster.") ? [] : check.policy;
+    const policy = name.startsWith("cluster.") ? [] : check.policy;
     return [name, { ...check, policy: policy.filter(isRequired) }] as const;
   });
   return policyFor({ runbooks: [{ ...runbook, goal: undefined }], checks: new Map(withoutDiagnosis), actions });
