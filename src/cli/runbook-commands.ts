@@ -42,19 +42,6 @@ export function addRunbookCommands(program: Command, cli: Cli): void {
         done(await runbookTest(io, { ...flags, only, paths, defaultConfig: defaultConfigFile(cli.env) }));
       },
     );
-  runbook
-    .command("upgrade <paths...>")
-    .option("--check", "Change no file. The exit code is 1 if a file needs to be rewritten", false)
-    .addOption(
-      new Option("--print", "Print the rewritten runbook instead of changing its file")
-        .default(false)
-        .conflicts("check"),
-    )
-    .addOption(jsonOption().conflicts("print"))
-    .action(async (paths: readonly string[], { check, print, json }: Record<"check" | "print" | "json", boolean>) => {
-      const { runbookUpgrade } = await import("./subcommands/runbook-upgrade.ts");
-      done(await runbookUpgrade(io, paths, check ? "check" : print ? "print" : "write", json));
-    });
 }
 
 function addList(runbook: Command, { io, env, done }: Cli): void {

@@ -188,7 +188,6 @@ const cases: Readonly<Record<string, Case>> = {
   "alerts --json": { without: "alerts --list", with: "alerts --list --json", shows: isJson },
   "slack manifest --json": { without: "slack manifest", with: "slack manifest --json", shows: isJson },
   "runbook new --json": { with: "runbook new c --title t --kind look --directory new --json", shows: isJson },
-  "runbook upgrade --json": { with: "runbook upgrade old --check --json", shows: isJson },
   "run export --postmortem": {
     without: "run export kept",
     with: "run export kept --postmortem",
@@ -341,8 +340,6 @@ const cases: Readonly<Record<string, Case>> = {
   },
   "runbook lint --json": { without: "runbook lint books", with: "runbook lint books --json", shows: isJson },
   "runbook lint --sarif": { without: "runbook lint books", with: "runbook lint books --sarif", shows: /sarif-schema/u },
-  "runbook upgrade --check": { with: "runbook upgrade old --check", shows: /would be rewritten/u },
-  "runbook upgrade --print": { with: "runbook upgrade old --print", shows: /^ +- when: /mu },
   "runbook test --only": { with: "runbook test books --only=urgent", shows: /^1 test\(s\), 0 failed/mu },
   "runbook test --config": {
     without: "runbook test books --only=urgent",
@@ -519,7 +516,6 @@ beforeAll(async () => {
   await mkdir(join(directory, "books"));
   for (const name of ["stale-backup.yaml", "stale-backup.test.yaml"])
     await copyFile(shippedFile(name), join(directory, "books", name));
-  await mkdir(join(directory, "old"));
   await mkdir(join(directory, "no-snapshots"));
   const nodes = files.cluster.nodes.map(({ name, address }) => ({ name, address }));
   const backedUp = { name: "prod", nodes, backups: [{ name: "local", directory: join(directory, "no-snapshots") }] };
@@ -535,8 +531,6 @@ beforeAll(async () => {
   const loggingIn = { name: "prod", nodes, auth: { method: "kubernetes", role: "sealwatch", jwtFile: "values" } };
   const login = { clusters: [loggingIn], runbooks: { directory: "books" } };
   await writeFile(join(directory, "login.yaml"), JSON.stringify(login));
-  const released = fileURLToPath(new URL("../fixtures/released/lost-peer.yaml", import.meta.url));
-  await copyFile(released, join(directory, "old", "lost-peer.yaml"));
   await writeFile(join(directory, "values"), "a value\n");
   const log = [
     record(

@@ -42,13 +42,4 @@ export const RUNBOOK_HELP: HelpTexts = {
       The exit code is 1 if a test fails.`,
     arguments: { paths: "Test files, runbook files or directories. Default: the runbooks that come with sealwatch." },
   },
-  "runbook upgrade": {
-    summary: "Rewrite conditional texts in the current syntax.",
-    description: `Rewrites runbook files whose texts contain conditional expressions (a ? b : c). Each such text
-      becomes a list of sentences with \`when\` conditions. The command edits the files in place, and keeps their
-      comments.
-
-      To upgrade Vault itself, use \`sealwatch run upgrade\`.`,
-    arguments: { paths: "The runbook files or directories to rewrite." },
-  },
 };

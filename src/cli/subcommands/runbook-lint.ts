@@ -8,10 +8,8 @@ import { unreadableFile } from "../../lib/document/read-document.ts";
 import type { Finding } from "../../lib/finding.ts";
 import { packageVersion } from "../../lib/package/files.ts";
 import { builtinRunbooks, filesIn, isPartFile, PARTS_FOLDER, runbookFolderOf } from "../../runbook/catalog/layout.ts";
-import { ownText } from "../../runbook/catalog/lint-files.ts";
 import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
 import { rules } from "../../runbook/lint.ts";
-import { conditionsInText, hintsFor } from "../../runbook/upgrade/texts.ts";
 import { wordingHints } from "../../runbook/wording-hints.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
 
@@ -34,17 +32,14 @@ export async function runbookLint(
   const findings = loaded.flatMap((catalog) => catalog.findings);
   const good = loaded.reduce((sum, catalog) => sum + catalog.runbooks.size, 0);
   const entries = loaded.flatMap(({ runbooks }) => [...runbooks.values()]);
-  const hints = entries
-    .flatMap((entry) => (entry.extends === undefined ? [{ ...entry, text: ownText(entry.text) }] : []))
-    .flatMap(hintsFor);
   // Wording hints appear only in text output. A script may rely on a runbook that had no JSON or SARIF findings in an
   // earlier release still having none.
   const wording =
     format === "text"
       ? await Promise.all(entries.map(async ({ file }) => wordingHints(file, await readFile(file, "utf8"))))
       : [];
-  const all = [...hints, ...wording.flat(), ...findings];
-  if (format === "sarif") io.out(sarifLog(all, { version: packageVersion(), rules: [...rules, conditionsInText] }));
+  const all = [...wording.flat(), ...findings];
+  if (format === "sarif") io.out(sarifLog(all, { version: packageVersion(), rules }));
   else reportFindings(io, all, format === "json");
   if (format === "text") for (const line of await replacements(loaded)) io.out(line);
   if (format === "text") io.out(`${good} runbook(s) good, ${findings.length} finding(s)`);

@@ -145,11 +145,6 @@ function cached<T>(meanwhile: T, compute: (name: string) => T): (name: string) =
 
 const NEXT_FILE = "\n--- # file: ";
 
-/** The first file of an entry's `text`. */
-export function ownText(text: string): string {
-  return text.split(NEXT_FILE)[0] ?? text;
-}
-
 /** The names of all files that went into a runbook or into one that it includes. */
 export function filesBehind(name: string, validated: Validated): readonly string[] {
   const names = [name, ...Object.keys(validated.get(name)?.included ?? {}).map((id) => `${id}.yaml`)];

@@ -9,7 +9,6 @@ import type { Library } from "../../../src/runbook/library.ts";
 import { lintRunbook } from "../../../src/runbook/lint.ts";
 import type { Runbook, Step } from "../../../src/runbook/schema.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
-import { countConditionsInTexts } from "../../runbook/upgrade/count-conditions.ts";
 import { positionOf } from "../../support/position.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
 
@@ -58,10 +57,6 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
     );
 
     expect(undeclared.map(({ path }) => path)).toEqual([]);
-  });
-
-  it("has no condition inside a text", () => {
-    expect(countConditionsInTexts(text)).toBe(0);
   });
 
   it("holds nothing that looks like a secret", () => {
