@@ -7,7 +7,7 @@ import { replay } from "../runs/engine/evolve.ts";
 import { showValue } from "../runs/engine/program.ts";
 import type { Values } from "../runs/engine/run.ts";
 import { sealedOutcome } from "../runs/engine/sealed-outcome.ts";
-import { noteKind } from "../runs/engine/stored-annotations.ts";
+import { noteKind } from "../runs/engine/note-kind.ts";
 import { writtenNotes } from "../runs/screen/catch-up.ts";
 import type { AnyRun } from "../runs/screen/remarks.ts";
 import type { IncidentNote, TimelineEntry } from "./incident.ts";

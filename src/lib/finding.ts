@@ -8,13 +8,11 @@ export type Finding = {
   /** Name of the rule, for instance `unknown-action`. */
   readonly rule: string;
   readonly message: string;
-  /** A note is advice, and no mistake. */
-  readonly level?: "note";
 };
 
 export function formatFinding(finding: Finding): string {
-  const { file, line, column, level, message, rule } = finding;
-  return `${file}:${line}:${column}: ${level === undefined ? "" : `${level}: `}${message} (${rule})`;
+  const { file, line, column, message, rule } = finding;
+  return `${file}:${line}:${column}: ${message} (${rule})`;
 }
 
 /** A part of the configuration that is wrong. The program runs without it. */

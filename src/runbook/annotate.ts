@@ -3,10 +3,8 @@ import { mergeAnnotations, offersOf, type Annotations } from "./annotations.ts";
 import type { CompiledStep } from "./compiled.ts";
 import type { Expression } from "./expression/compile-expression.ts";
 import { evaluateCondition, type ExpressionValues } from "./expression/evaluate.ts";
-import { renderMasked } from "./expression/mask-values.ts";
 import { commandWithoutValues, renderText } from "./expression/template.ts";
 import { chosenSentences, type CompiledSentence, type CompiledText } from "./render-text.ts";
-import { inferOffers, inferProhibitions, inferTask, inferWarning } from "./wording-fallback.ts";
 
 /** Annotates a step's message: its `say`, `ask`, `manual`, `causes` or `otherwise`. */
 export function annotateMessage(step: CompiledStep, values: ExpressionValues): Annotations | undefined {
@@ -39,15 +37,12 @@ export function annotateText(
 }
 
 function annotateSentence(step: CompiledStep, sentence: CompiledSentence, values: ExpressionValues): Annotations {
-  const { template, offer, warning = step.warning } = sentence;
-  // An explicit step gives the fallback nothing to read.
-  const rendered = step.explicit ? { text: renderText(template, values), masked: "" } : renderMasked(template, values);
-  const text = rendered.text.trim();
+  const { template, warning = step.warning } = sentence;
+  const text = renderText(template, values).trim();
   if (text === "") return {};
-  const offers = offer === undefined ? inferOffers(rendered.masked) : offersOf(sentence);
-  if (warning === false) return { offers };
-  if (step.kind === "manual") return { offers, prohibitions: warning ? text : inferProhibitions(rendered) };
-  return { offers, ...((warning ?? inferWarning(rendered.masked)) && { warning: true }) };
+  const offers = offersOf(sentence);
+  if (warning !== true) return { offers };
+  return step.kind === "manual" ? { offers, prohibitions: text } : { offers, warning };
 }
 
 function annotateTask(
@@ -56,12 +51,7 @@ function annotateTask(
 ): Annotations | undefined {
   const commands = chosenSentences(step.commands, values).map(({ template }) => commandWithoutValues(template, values));
   const keyHolders = needsKeyHolders(commands);
-  const masked = (): string =>
-    chosenSentences(step.text, values)
-      .map(({ template }) => renderMasked(template, values).masked)
-      .join(" ");
-  const inferred = step.explicit ? {} : inferTask(masked(), commands);
-  const { textFirst = inferred.textFirst, secrets = inferred.secrets ?? keyHolders } = step;
+  const { textFirst, secrets = keyHolders } = step;
   return mergeAnnotations(annotateText(step, step.text, values), {
     ...(isSet(textFirst, values) && { textFirst: true }),
     ...(isSet(secrets, values) && { secrets: true }),

@@ -1,4 +1,4 @@
-import { isExplicit, marksOf } from "./assembly/marks.ts";
+import { marksOf } from "./assembly/marks.ts";
 import type { CompiledCheck, CompiledStep } from "./compiled.ts";
 import { elementTypeOf } from "./expression/environment.ts";
 import type { Names } from "./expression/expand-names.ts";
@@ -77,7 +77,6 @@ function compileStep(own: OwnStep, scopes: Scopes, runbook: Runbook): StepCompil
     title: title === undefined ? undefined : compiler.template(["title"], title, scopes.before),
     when: when === undefined ? undefined : compiler.condition(["when"], when, scopes.before),
     onFailure,
-    explicit: isExplicit(runbook, own.step),
     warning,
     ...(asides.length > 0 && { asides }),
   };
@@ -86,7 +85,7 @@ function compileStep(own: OwnStep, scopes: Scopes, runbook: Runbook): StepCompil
 }
 
 type KindOf<S> = S extends CompiledStep
-  ? Omit<S, "id" | "title" | "when" | "onFailure" | "explicit" | "warning">
+  ? Omit<S, "id" | "title" | "when" | "onFailure" | "warning">
   : never;
 
 // oxlint-disable-next-line complexity -- one line a kind

@@ -19,8 +19,6 @@ type Common = {
   readonly asides?: readonly (readonly [AsideKey, CompiledText])[];
   readonly when: Expression | undefined;
   readonly onFailure: "ask" | "stop" | "continue";
-  /** Nothing is inferred from the wording of its texts. */
-  readonly explicit: boolean;
   readonly warning: boolean | undefined;
 };
 

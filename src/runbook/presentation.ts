@@ -59,7 +59,7 @@ export const runbookDisplayKeys = {
   explicit: z
     .boolean()
     .optional()
-    .describe("Only what this file declares makes a button or a warning, never its wording."),
+    .describe("Every step that acts on nodes declares its `remedy`, so none is guessed from titles and commands."),
   foldChecks: z
     .boolean()
     .optional()

@@ -7,7 +7,6 @@ import { builtinRunbooks } from "../../src/runbook/catalog/layout.ts";
 import { FORBIDDABLE_REMEDIES, type ForbiddableRemedy } from "../../src/vocabulary/remedy.ts";
 import { loadWithShipped } from "../../src/app/load-settings.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
-import { wordingHints } from "../../src/runbook/wording-hints.ts";
 import { flowOf } from "../../src/runs/engine/flow.ts";
 import { clusterBrief } from "../../src/web/pages/cluster-brief.ts";
 import { shortProcedure } from "../../src/web/pages/short-procedure.ts";
@@ -97,13 +96,6 @@ it("forbids the same remedies to a visitor who sees only the summary", () => {
 
   expect(forbidden(true)).toContain("unseal");
   expect(forbidden(false)).toEqual(forbidden(true));
-});
-
-it("gives a lint note at each plain line", () => {
-  const { runbook } = own({ byHand: [{ say: "Wait" }, "Reboot it"] });
-  expect(wordingHints("own.yaml", JSON.stringify(runbook))).toMatchObject([
-    { rule: "inferred-from-wording", level: "note" },
-  ]);
 });
 
 it.each([

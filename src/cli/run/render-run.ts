@@ -10,7 +10,7 @@ import { shownText } from "../../runs/engine/failure-summary.ts";
 import { viewProgramOutput } from "../../runs/engine/program-output.ts";
 import { isHidden, recordIdOf } from "../../runs/engine/rounds.ts";
 import type { Evidence, FinishedRun, Gate, GateRecord, Note, OpenRun, StepRecord } from "../../runs/engine/run.ts";
-import { noteKind } from "../../runs/engine/stored-annotations.ts";
+import { noteKind } from "../../runs/engine/note-kind.ts";
 import { stepDepth, stepPosition } from "../../runs/engine/step-position.ts";
 import { choiceCommand, viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";

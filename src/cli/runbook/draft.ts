@@ -38,7 +38,6 @@ export function draftOf({ id, title, alert, task }: Answers): Draft {
     "verify: TODO Say how to see that it is over.",
     "escalate: TODO Say whom to call, and when.",
     ...(rollback === undefined ? [] : [`rollback: ${scalar(rollback)}`]),
-    "explicit: true # only `offer` and `warning` make buttons and warnings",
     "inputs:",
     `  cluster: { type: cluster${alert === undefined ? "" : ", label: vault_cluster"} }`,
     ...own.map(([name, { spec }]) => `  ${name}: ${spec}`),

@@ -1,4 +1,4 @@
-import { readdir, readFile, stat } from "node:fs/promises";
+import { readdir, stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { registryFor, type Registry } from "../../actions/registry.ts";
@@ -10,14 +10,13 @@ import { packageVersion } from "../../lib/package/files.ts";
 import { builtinRunbooks, filesIn, isPartFile, PARTS_FOLDER, runbookFolderOf } from "../../runbook/catalog/layout.ts";
 import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
 import { rules } from "../../runbook/lint.ts";
-import { wordingHints } from "../../runbook/wording-hints.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
 
 export type LintFormat = "text" | "json" | "sarif";
 
 /**
  * Lints runbook files and directories with the server's own code; without paths, the built-in runbooks. Any finding
- * gives exit code 2, and a path without a runbook is a finding. Notes do not count.
+ * gives exit code 2, and a path without a runbook is a finding.
  */
 export async function runbookLint(
   io: Io,
@@ -31,16 +30,8 @@ export async function runbookLint(
   const loaded = await Promise.all(targets.map(async (target) => await load(target, includable, declarations)));
   const findings = loaded.flatMap((catalog) => catalog.findings);
   const good = loaded.reduce((sum, catalog) => sum + catalog.runbooks.size, 0);
-  const entries = loaded.flatMap(({ runbooks }) => [...runbooks.values()]);
-  // Wording hints appear only in text output. A script may rely on a runbook that had no JSON or SARIF findings in an
-  // earlier release still having none.
-  const wording =
-    format === "text"
-      ? await Promise.all(entries.map(async ({ file }) => wordingHints(file, await readFile(file, "utf8"))))
-      : [];
-  const all = [...wording.flat(), ...findings];
-  if (format === "sarif") io.out(sarifLog(all, { version: packageVersion(), rules }));
-  else reportFindings(io, all, format === "json");
+  if (format === "sarif") io.out(sarifLog(findings, { version: packageVersion(), rules }));
+  else reportFindings(io, findings, format === "json");
   if (format === "text") for (const line of await replacements(loaded)) io.out(line);
   if (format === "text") io.out(`${good} runbook(s) good, ${findings.length} finding(s)`);
   return findings.length === 0 ? EXIT.fine : EXIT.badInput;
@@ -149,11 +140,11 @@ function descriptor(id: string, { rules }: SarifTool) {
   return summary === undefined ? { id } : { id, shortDescription: { text: summary } };
 }
 
-function resultOf({ file, line, column, rule, message, level }: Finding, ids: readonly string[]) {
+function resultOf({ file, line, column, rule, message }: Finding, ids: readonly string[]) {
   return {
     ruleId: rule,
     ruleIndex: ids.indexOf(rule),
-    level: level ?? "error",
+    level: "error",
     message: { text: message },
     locations: [
       {

@@ -12,7 +12,7 @@ import type { RunEvent } from "./events.ts";
 import { gateTerms } from "./gate-terms.ts";
 import { declaredGates, gatesAhead, isExpected, type Dangers, type DeclaredGate } from "./gates-ahead.ts";
 import type { Gate, Note, OpenRun } from "./run.ts";
-import { noteKind } from "./stored-annotations.ts";
+import { noteKind } from "./note-kind.ts";
 
 type ShortageContext = { readonly team?: Team | undefined; readonly at: Timestamp };
 

@@ -1,7 +1,8 @@
 import type { Failure } from "../../lib/failure.ts";
-import type { Annotated } from "../../runbook/annotations.ts";
+import type { Annotated, Annotations } from "../../runbook/annotations.ts";
 import type { RenderedRemedy } from "../../runbook/remedy.ts";
 import { ASIDE_KEYS, type AsideKey } from "../../runbook/steps.ts";
+import { needsKeyHolders } from "../../vocabulary/site.ts";
 
 /** The texts beside a step's main one, with their values filled in. */
 export type Asides = { readonly [key in AsideKey]?: string };
@@ -31,4 +32,10 @@ export function withBriefing<Run extends WithBriefings>(run: Run, event: Briefin
   if (event.text !== undefined) parts.push(["annotations", event.annotations]);
   const briefing = { ...briefingOf(run, event.step), ...Object.fromEntries(parts) };
   return { ...run, briefings: { ...run.briefings, [event.step]: briefing } };
+}
+
+/** The annotations of a task's instruction, also after the task has ended. Runs before 1.2.0 stored none. */
+export function taskAnnotations(run: WithBriefings & { readonly annotated?: true }, path: string): Annotations {
+  const { annotations, commands = [] } = briefingOf(run, path);
+  return annotations ?? (!run.annotated && needsKeyHolders(commands) ? { keyHolders: true } : {});
 }

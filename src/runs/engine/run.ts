@@ -348,7 +348,7 @@ type RunBase = WithBriefings & {
    */
   readonly answeredRound?:
     Pick<RunBase, "steps" | "results" | "blocks" | "briefings" | "stops" | "gates" | "answeredRound"> | undefined;
-  /** Unset if the run began before events had annotations (stored-annotations.ts). */
+  /** Unset if the run began before events had annotations (note-kind.ts). */
   readonly annotated?: true;
   /** Why no instance can continue the run. An instance that takes the run over clears this. */
   readonly unusable?: string | undefined;

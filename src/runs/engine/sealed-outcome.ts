@@ -3,8 +3,8 @@ import { formatMinute } from "../../lib/iso-time.ts";
 import { isGoalPath } from "../../runbook/goal.ts";
 import { calledBy } from "../../runbook/scope.ts";
 import { remedyAt, stepAtPath } from "../../runbook/steps.ts";
+import { taskAnnotations } from "./briefing.ts";
 import type { FinishedRun, OpenRun, Values } from "./run.ts";
-import { taskAnnotations } from "./stored-annotations.ts";
 import { viewRun, type RunView } from "./view.ts";
 
 type AnyRun = OpenRun | FinishedRun;

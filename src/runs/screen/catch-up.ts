@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { isHidden } from "../engine/rounds.ts";
 import type { OpenRun, StepRecord } from "../engine/run.ts";
-import { noteKind } from "../engine/stored-annotations.ts";
+import { noteKind } from "../engine/note-kind.ts";
 import { answerOf, isEndedAction } from "./phases.ts";
 import type { AnyRun } from "./remarks.ts";
 import { quotedReason } from "./request.ts";

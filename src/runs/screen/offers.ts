@@ -9,7 +9,6 @@ import type { Runbook } from "../../runbook/schema.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import { showValue } from "../engine/program.ts";
 import { REOPEN_RUNBOOK, sealedOutcome } from "../engine/sealed-outcome.ts";
-import { annotationsOf } from "../engine/stored-annotations.ts";
 import { latestRemarks, type AnyRun } from "./remarks.ts";
 
 /** A runbook that is suggested to people, with the inputs that this run knows. */
@@ -86,7 +85,7 @@ function inputText({ type }: Input, value: Json): string {
  */
 export function offeredIds(run: AnyRun, facts?: Partial<OfferFacts>): readonly string[] {
   const shown = [...run.steps.filter(({ attempts }) => attempts > 0).slice(-1), ...latestRemarks(run)];
-  const annotations = [currentAnnotations(run), ...shown.map((step) => annotationsOf(run, step, step.id))];
+  const annotations = [currentAnnotations(run), ...shown.map((step) => step.annotations ?? {})];
   // A second run of the same runbook is of no use while this one is open.
   const same = run.status === "finished" ? run.runbook.id : [];
   const ids = [
@@ -98,10 +97,8 @@ export function offeredIds(run: AnyRun, facts?: Partial<OfferFacts>): readonly s
 }
 
 function currentAnnotations(run: AnyRun): Annotations {
-  if (run.status === "finished") return annotationsOf(run, run, ...Object.keys(run.results));
-  const { phase } = run;
-  if (phase.name === "stuck") return annotationsOf(run, { ...phase, text: phase.failure.message }, phase.step);
-  return "text" in phase ? annotationsOf(run, phase, phase.step) : {};
+  if (run.status === "finished") return run.annotations ?? {};
+  return ("annotations" in run.phase && run.phase.annotations) || {};
 }
 
 export function offerLabel({ id, title, nodes, isReady }: RunbookOffer): string {

@@ -2,12 +2,12 @@ import { marksOf } from "../../runbook/assembly/marks.ts";
 import type { Step } from "../../runbook/schema.ts";
 import { remedyAt, stepAtPath, plainPath } from "../../runbook/steps.ts";
 import { enclosingInclude } from "../engine/blocks.ts";
-import { briefingOf } from "../engine/briefing.ts";
+import { briefingOf, taskAnnotations } from "../engine/briefing.ts";
 import { ENDS_HERE } from "../engine/finish.ts";
 import { isHidden } from "../engine/rounds.ts";
 import { isOutdatedWarning } from "../engine/approver-shortage.ts";
 import type { FinishedRun, Note, OpenRun, StepRecord } from "../engine/run.ts";
-import { annotationsOf, noteKind, taskAnnotations } from "../engine/stored-annotations.ts";
+import { noteKind } from "../engine/note-kind.ts";
 
 export type AnyRun = OpenRun | FinishedRun;
 
@@ -34,7 +34,7 @@ export function toneOf(run: AnyRun, { id, kind, status, annotations }: StepRecor
 }
 
 export function isWarning(run: AnyRun, record: StepRecord): boolean {
-  return stepAtPath(run, record.id)?.warning === true || annotationsOf(run, record, record.id).warning === true;
+  return stepAtPath(run, record.id)?.warning === true || record.annotations?.warning === true;
 }
 
 /** Whether a step's result is on the first screen. Every result is in the trace. */

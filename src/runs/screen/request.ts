@@ -5,12 +5,11 @@ import { formatWritten, type FormattedText } from "../../runbook/formatting.ts";
 import { optionsOf } from "../../runbook/input-value.ts";
 import { changesSomething, stepAtPath } from "../../runbook/steps.ts";
 import { runbookAt } from "../engine/blocks.ts";
-import { briefingOf } from "../engine/briefing.ts";
+import { briefingOf, taskAnnotations } from "../engine/briefing.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
 import { guardOf, isWithdrawn, requiredPhrase } from "../engine/guard.ts";
 import { recordIdOf } from "../engine/rounds.ts";
 import type { Gate, ManualPhase, OpenRun, Phase } from "../engine/run.ts";
-import { isWarningFact, taskAnnotations } from "../engine/stored-annotations.ts";
 import { taskAnswerLabels } from "../engine/task-answers.ts";
 import type { AnyRun } from "./remarks.ts";
 
@@ -96,7 +95,7 @@ export function quotedReason(run: AnyRun): string | undefined {
 
 export function approvalRequestOf(run: AnyRun, gate: Gate): ApprovalRequest {
   const [step, plan] = [recordIdOf(run, gate), gate.plan];
-  const facts = plan.preconditions.filter((fact) => !fact.ok || isWarningFact(run, fact)).map(({ text }) => text);
+  const facts = plan.preconditions.filter((fact) => !fact.ok || fact.warning === true).map(({ text }) => text);
   return {
     who: run.assignee.name,
     why: quotedReason(run) ?? run.runbook.title,

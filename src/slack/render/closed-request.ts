@@ -2,7 +2,7 @@ import { briefingOf } from "../../runs/engine/briefing.ts";
 import { shownText } from "../../runs/engine/failure-summary.ts";
 import { CONFIRMED } from "../../runs/engine/guard.ts";
 import type { StepRecord } from "../../runs/engine/run.ts";
-import { noteKind } from "../../runs/engine/stored-annotations.ts";
+import { noteKind } from "../../runs/engine/note-kind.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import { lastingText, type AnyRun } from "../../runs/screen/remarks.ts";
 import type { OpenKind } from "../ids.ts";

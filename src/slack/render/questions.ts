@@ -1,10 +1,9 @@
 import { exhaustive } from "../../lib/exhaustive.ts";
-import { briefingOf } from "../../runs/engine/briefing.ts";
+import { briefingOf, taskAnnotations } from "../../runs/engine/briefing.ts";
 import { isByHand } from "../../runs/engine/fallback.ts";
 import { guardOf, isWithdrawn } from "../../runs/engine/guard.ts";
 import { currentProgramOutput } from "../../runs/engine/program-output.ts";
 import type { AskingPhase, LockHolder, ManualPhase, OpenRun, Phase, UnknownPhase } from "../../runs/engine/run.ts";
-import { taskAnnotations } from "../../runs/engine/stored-annotations.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
 import { failureText, progressText } from "../../runs/screen/failure.ts";
 import { exitLabels, mayReportDone } from "../../runs/screen/exits.ts";

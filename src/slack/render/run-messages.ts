@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { recordIdOf } from "../../runs/engine/rounds.ts";
 import type { Evidence, GateRecord, Note } from "../../runs/engine/run.ts";
-import { noteKind } from "../../runs/engine/stored-annotations.ts";
+import { noteKind } from "../../runs/engine/note-kind.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { isDetailNote } from "../../runs/screen/remarks.ts";

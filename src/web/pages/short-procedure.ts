@@ -5,7 +5,7 @@ import { isExplicit } from "../../runbook/assembly/marks.ts";
 import { cleanText, formatWritten } from "../../runbook/formatting.ts";
 import type { Step } from "../../runbook/schema.ts";
 import { ownSteps, stepAtPath } from "../../runbook/steps.ts";
-import { inferRemedies, inferTemplateRemedies } from "../../runbook/wording-fallback.ts";
+import { inferRemedies, inferTemplateRemedies } from "../../runbook/infer-remedies.ts";
 import { flatten, type Flow, type FlowStep } from "../../runs/engine/flow-model.ts";
 import type { Start } from "./start-form.ts";
 import { inline, prose } from "./text.ts";

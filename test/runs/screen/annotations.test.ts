@@ -1,13 +1,13 @@
 import { describe, expect, it } from "@jest/globals";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
-import { noteKind, taskAnnotations } from "../../../src/runs/engine/stored-annotations.ts";
+import { taskAnnotations } from "../../../src/runs/engine/briefing.ts";
+import { noteKind } from "../../../src/runs/engine/note-kind.ts";
 import { isWarning, lastingText } from "../../../src/runs/screen/remarks.ts";
 import { screenOf } from "../../../src/runs/screen/screen.ts";
 import { loaded } from "../../slack/render/render.ts";
-import { bookOf, innerOf, known, playBook } from "../engine/nested-specification.ts";
+import { bookOf, known, playBook } from "../engine/nested-specification.ts";
 import { actor, T0 } from "../engine/run-specification.ts";
 
-const EXPLICIT = { explicit: true };
 const CHECK = { id: "look", check: "test.peers", expect: "result.known" };
 const ALARMING = "Do not restart it. *WARNING*: first start the runbook no-leader with your token:";
 const NOTHING = { offers: [], warnings: [] };
@@ -22,24 +22,19 @@ function shown(events: readonly RunEvent[]): { offers: string[]; warnings: strin
   };
 }
 
-function asStoredByOldRelease(events: readonly RunEvent[]): readonly RunEvent[] {
-  const json = JSON.stringify(events, (key, value: unknown) => (key.startsWith("annotat") ? undefined : value));
-  return JSON.parse(json) as RunEvent[];
-}
-
 function withNode(node: string): object {
   return { inputs: { cluster: "prod", node } };
 }
 
 describe.each(["Plain words.", ALARMING, "Do not start the runbook lost-peer."])(
-  "an explicit runbook that says %j",
+  "a runbook that says %j",
   (say) => {
     const text = [{ say, offer: "lost-peer" }];
     const goal = [{ check: "test.peers", expect: "result.known", shows: { yes: say, no: text } }];
 
     it.each([true, false])("offers and warns as the chosen sentence declares (condition: %s)", (holds) => {
       const both = [{ when: "result.known", warning: say, offer: ["lost-peer", "self"] }, { else: say }];
-      const play = playBook(bookOf([{ ...CHECK, expect: "true", shows: { both } }], { ...EXPLICIT, foldChecks: true }));
+      const play = playBook(bookOf([{ ...CHECK, expect: "true", shows: { both } }], { foldChecks: true }));
       play.send(known("look", holds));
       expect(shown(play.events())).toEqual(holds ? { offers: ["lost-peer", "outer"], warnings: ["look"] } : NOTHING);
     });
@@ -53,14 +48,14 @@ describe.each(["Plain words.", ALARMING, "Do not start the runbook lost-peer."])
       ["an otherwise that ends the run", { ...CHECK, otherwise: { say: text, finish: "resolved" } }],
       ["a failed check", { ...CHECK, shows: { yes: say, no: text } }],
     ])("shows the offer of %s", (_name, step) => {
-      const play = playBook(bookOf([step], EXPLICIT));
+      const play = playBook(bookOf([step]));
       if ("check" in step) play.send(known("look", false));
       expect(shown(play.events()).offers).toEqual(["lost-peer"]);
     });
 
     it.each([true, false])("offers by the outcome of its goal (reached: %s)", (holds) => {
       const play = playBook(
-        bookOf([{ id: "a", say: [{ say, offer: "upgrade" }], finish: "resolved" }], { ...EXPLICIT, goal }),
+        bookOf([{ id: "a", say: [{ say, offer: "upgrade" }], finish: "resolved" }], { goal }),
       );
       play.send(known("$goal1", holds));
       expect(shown(play.events()).offers).toEqual([holds ? "upgrade" : "lost-peer"]);
@@ -68,7 +63,7 @@ describe.each(["Plain words.", ALARMING, "Do not start the runbook lost-peer."])
 
     it("withdraws an offer with its task, and keeps only the warning after it", () => {
       const manual = [{ say, warning: "Hands off ${inputs.node}.", offer: "lost-peer" }];
-      const play = playBook(bookOf([{ id: "work", manual, remedy: { kind: "stop" } }], EXPLICIT));
+      const play = playBook(bookOf([{ id: "work", manual, remedy: { kind: "stop" } }]));
       const offers = ["", "no quorum", ""].map((objection) => {
         play.send({ type: "record-check", step: "work", at: T0 + 1, outcome: { ok: true, value: { objection } } });
         return shown(play.events()).offers;
@@ -81,64 +76,14 @@ describe.each(["Plain words.", ALARMING, "Do not start the runbook lost-peer."])
     });
 
     it.each([{}, { textFirst: true }, { secrets: true }])("presents a task as declared: %j", (declared) => {
-      const play = playBook(bookOf([{ id: "work", manual: say, commands: ["ls"], ...declared }], EXPLICIT));
+      const play = playBook(bookOf([{ id: "work", manual: say, commands: ["ls"], ...declared }]));
       expect(taskAnnotations(play.open(), "work")).toEqual(declared);
     });
   },
 );
 
-describe.each([
-  ["a new run", (events: readonly RunEvent[]) => events],
-  ["a run of an earlier release", asStoredByOldRelease],
-])("the wording fallback, in %s,", (_name, stored) => {
-  const saying = (say: unknown, node = "vault-2") =>
-    shown(stored(playBook(bookOf([{ id: "a", say }]), {}, withNode(node)).events()));
-
-  it.each([
-    "Do not wipe ${inputs.node}. Start the runbook lost-peer.",
-    "${inputs.node} Do not wipe it, and start the runbook lost-peer.",
-    '${inputs.node == "" ? "Start the runbook no-leader." : "Never wipe " + inputs.node + ". Use the runbook lost-peer."}',
-  ])("reads what the author wrote: %s", (say) => {
-    expect(saying(say)).toEqual({ offers: ["lost-peer"], warnings: ["a"] });
-  });
-
-  it.each([
-    ["Seen: ${inputs.node}", ALARMING],
-    ['${inputs.node == "" ? "none" : inputs.node}', ALARMING],
-    ["Start the runbook ${inputs.node}.", "lost-peer"],
-  ])("ignores the value in %s", (say, value) => {
-    expect(saying(say, value)).toEqual(NOTHING);
-  });
-
-  it.each(["ask", "stop", "continue"])("ignores a server's error (onFailure: %s)", (onFailure) => {
-    const play = playBook(bookOf([{ ...CHECK, onFailure }]));
-    const failure = { reason: "refused", message: ALARMING, retryable: false } as const;
-    play.send({ type: "record-check", step: "look", at: T0, outcome: { ok: false, failure } });
-    expect(shown(stored(play.events()))).toEqual(NOTHING);
-  });
-
-  it.each([
-    ["Do not try to start", false],
-    ["Don’t try and start", false],
-    ["You must not, whatever happens, start", false],
-    ["Do not wipe it, reboot it, or start", false],
-    ["There is no need to start", false],
-    ["If it is up do not start", false],
-    ["If it does not return, start", true],
-    ["If it does not return start", true],
-    ["If the nodes do not return start", true],
-    ["If the nodes do not return, wait or start", true],
-    ["Do not wait: start", true],
-    ["Do not forget to start", true],
-    ["The node is not back\nStart", true],
-  ])("understands %j as an offer: %s", (words, isOffer) => {
-    expect(saying(`${words} the runbook lost-peer.`).offers).toEqual(isOffer ? ["lost-peer"] : []);
-  });
-});
-
-it("ignores a value that quotes a sentence which was not chosen", () => {
-  const say = [{ when: 'inputs.node == ""', say: ALARMING }, { else: "${inputs.node}" }];
-  expect(shown(playBook(bookOf([{ id: "a", say }]), {}, withNode(ALARMING)).events())).toEqual(NOTHING);
+it.each([{}, { explicit: true }])("takes no button or warning from the wording of a runbook with %j", (fields) => {
+  expect(shown(playBook(bookOf([{ id: "a", say: ALARMING }], fields)).events())).toEqual(NOTHING);
 });
 
 it("calls no key holders for a value in a command", () => {
@@ -158,17 +103,6 @@ it.each([
     secrets: 'inputs.node == "vault-1"',
   };
   expect(taskAnnotations(playBook(bookOf([task]), {}, withNode(node)).open(), "work")).toEqual(annotations);
-});
-
-it("lets a sentence overrule the fallback", () => {
-  const say = [{ say: ALARMING, offer: [], warning: false }];
-  expect(shown(playBook(bookOf([{ id: "a", say }])).events())).toEqual(NOTHING);
-});
-
-it("keeps the fallback for a runbook that an explicit one includes", () => {
-  const outer = bookOf([{ id: "a", include: "inner", with: { word: "x" } }], EXPLICIT);
-  const play = playBook(outer, { inner: innerOf([{ id: "b", say: ALARMING }]) });
-  expect(shown(play.events())).toEqual({ offers: ["no-leader"], warnings: ["a.b"] });
 });
 
 it.each(["BREAK-GLASS: not needed", "Confirmed the point of no return with bob"])(
