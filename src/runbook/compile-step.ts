@@ -84,9 +84,7 @@ function compileStep(own: OwnStep, scopes: Scopes, runbook: Runbook): StepCompil
   return { ...own, compiled, positions: compiler.positions, lists: compiler.lists, problems: compiler.problems };
 }
 
-type KindOf<S> = S extends CompiledStep
-  ? Omit<S, "id" | "title" | "when" | "onFailure" | "warning">
-  : never;
+type KindOf<S> = S extends CompiledStep ? Omit<S, "id" | "title" | "when" | "onFailure" | "warning"> : never;
 
 // oxlint-disable-next-line complexity -- one line a kind
 function compileKind(step: Step, compiler: FieldCompiler, scopes: Scopes): KindOf<CompiledStep> {

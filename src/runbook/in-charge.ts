@@ -20,23 +20,10 @@ export const InCharge = z.union([z.boolean(), Declaration], "true, false, or the
 
 export type ChargeDeclaration = z.infer<typeof Declaration>;
 
-/** Stored runs and teams' copies of these runbooks from 1.2.0 and before have no `inCharge`. */
-const RELEASED_WITHOUT_DECLARATION: ReadonlyMap<string, ChargeDeclaration> = new Map([
-  ["emergency-seal", { procedure: "outage", fromPhase: "Seal" }],
-  ["rebuild-from-snapshot", { procedure: "reopening", fromPhase: "Prepare" }],
-  ["reopen-after-seal", { procedure: "reopening" }],
-  ["rollback-upgrade", { procedure: "rollback" }],
-  ["upgrade", { procedure: "upgrade", fromPhase: "Upgrade" }],
-]);
-
-/** A released copy of `upgrade` under another id is recognised by this check. */
-export const RELEASED_UPGRADE_CHECK = "vault.upgrade-order";
-
-type Declaring = { readonly id: string; readonly inCharge?: z.infer<typeof InCharge> | undefined };
+type Declaring = { readonly inCharge?: z.infer<typeof InCharge> | undefined };
 
 /** Undefined if the runbook never takes charge of a cluster. */
-export function chargeDeclarationOf({ id, inCharge }: Declaring): ChargeDeclaration | undefined {
-  if (inCharge === undefined) return RELEASED_WITHOUT_DECLARATION.get(id);
-  if (inCharge === false) return undefined;
+export function chargeDeclarationOf({ inCharge }: Declaring): ChargeDeclaration | undefined {
+  if (inCharge === undefined || inCharge === false) return undefined;
   return inCharge === true ? { procedure: "outage" } : inCharge;
 }

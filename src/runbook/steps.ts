@@ -61,15 +61,9 @@ export function goalsOf(book: RunbookWithIncludes, block: string | undefined): R
   return inner === undefined ? [] : goalSteps(inner).map((check) => ({ ...check, id: childPath(block, check.id) }));
 }
 
-/**
- * Whether a task's done and skip labels are the two answers to a question. Runbooks of 1.2.0 asked "Is it gone for
- * good?" without declaring `decision`, so those tasks are recognised by their id.
- */
+/** Whether a task's done and skip labels are the two answers to a question. */
 export function isDecision(step: Step | undefined): boolean {
-  if (step === undefined || !("manual" in step)) return false;
-  return (
-    step.decision ?? (step.id.endsWith("gone") && step.labels?.done !== undefined && step.labels.skip !== undefined)
-  );
+  return step !== undefined && "manual" in step && step.decision === true;
 }
 
 /** The kind of remedy that a task declares. */
@@ -115,18 +109,7 @@ export function allSteps({ runbook, included }: RunbookWithIncludes): readonly S
 
 /** Whether any step makes a call that changes something, also in an included runbook or after an abort. */
 export function changesSomething(book: RunbookWithIncludes): boolean {
-  return allSteps(book).some(({ path, step }) => "do" in step && !isOptionalCall(book, path));
-}
-
-/**
- * `no-leader` was first released without calls, so it may still be started read-only and included with `lock: none`.
- * The calls of its recovery loop fail in a read-only run, and take the cluster's lock in any other run.
- */
-export function isOptionalCall(book: RunbookWithIncludes, path: string): boolean {
-  const starts = allSteps(book).flatMap(({ path: at, step }) =>
-    "include" in step && step.include === "no-leader" ? `${at}.` : [],
-  );
-  return (book.runbook.id === "no-leader" || starts.some((start) => path.startsWith(start))) && isRepeated(book, path);
+  return allSteps(book).some(({ step }) => "do" in step);
 }
 
 function allStepsIn(

@@ -6,7 +6,6 @@ import { createDiagnosis } from "../../diagnosis/diagnosis.ts";
 import type { RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Procedure } from "../../vocabulary/procedure.ts";
-import { chargeDeclarationOf } from "../../runbook/in-charge.ts";
 import { createRecordedRuns } from "../../runs/runner/recorded-runs.ts";
 import type { ClusterSetting } from "../cluster-setting.ts";
 import { simulatedAudit } from "./audit-log.ts";
@@ -14,6 +13,15 @@ import { simulatedDelivery, simulatedRefresh } from "./delivery.ts";
 import { simulatedKms } from "./kms.ts";
 import { simulatedLogs } from "./server-logs.ts";
 import type { TestEnvironment } from "./test-environment.ts";
+
+/** An earlier run of a test has only its runbook's id, so it cannot declare its procedure. */
+const PROCEDURE_OF: ReadonlyMap<string, Procedure> = new Map([
+  ["emergency-seal", "outage"],
+  ["rebuild-from-snapshot", "reopening"],
+  ["reopen-after-seal", "reopening"],
+  ["rollback-upgrade", "rollback"],
+  ["upgrade", "upgrade"],
+]);
 
 /** Knows the test's KMS key, its earlier runs and the run itself. A simulated cluster has no backups or collectors. */
 export function simulatedDiagnosis(
@@ -25,15 +33,21 @@ export function simulatedDiagnosis(
   const read = createRecordedRuns();
   const earlier = runs.map(({ runbook, age, outcome, called = [], interrupted, by, task }, index): RecordedRun => {
     const at = testStart - age;
-    const declaration = chargeDeclarationOf({ id: runbook });
-    const { procedure = "outage", explains = [] } = declaration ?? {};
-    const charge = { procedure, explains, title: runbook, leader: by, since: at, activeAt: at };
+    const procedure = PROCEDURE_OF.get(runbook);
+    const charge = {
+      procedure: procedure ?? "outage",
+      explains: [],
+      title: runbook,
+      leader: by,
+      since: at,
+      activeAt: at,
+    };
     return {
       id: `earlier-${index}`,
       startedBy: by,
       startedAt: at,
       outcome: outcome === "open" ? "" : outcome,
-      procedures: declaration === undefined ? [] : [{ procedure, at }],
+      procedures: procedure === undefined ? [] : [{ procedure, at }],
       charge: task === undefined ? undefined : { ...charge, task, status: "open" },
       calls: called.map((action) => ({ action, at, until: at })),
       cutRotationAt: interrupted === true && called.at(-1) === rotateKeyring.name ? at : undefined,

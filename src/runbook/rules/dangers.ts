@@ -3,7 +3,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import { includedIn } from "../library.ts";
 import type { Gate } from "../schema.ts";
-import { allSteps, isOptionalCall } from "../steps.ts";
+import { allSteps } from "../steps.ts";
 import type { Rule } from "./rule.ts";
 
 export const weakGate: Rule = {
@@ -75,10 +75,9 @@ export const lockNone: Rule = {
   *check({ runbook, library, declarations: { actions } }) {
     if (runbook.lock !== "none") return;
     for (const book of [runbook, ...Object.values(includedIn(runbook, library))])
-      for (const { step, path } of allSteps({ runbook: book, included: {} })) {
+      for (const { step } of allSteps({ runbook: book, included: {} })) {
         const danger = "do" in step ? actions.get(step.do)?.danger : undefined;
         if (!("do" in step) || danger === undefined || danger === "reversible") continue;
-        if (isOptionalCall({ runbook: book, included: {} }, path)) continue;
         const message = `${step.do} is ${danger}: two runs must not do that to one cluster at the same time`;
         yield { path: ["lock"], message };
         return;

@@ -6,7 +6,7 @@ import { isRepeatMarker } from "../../runbook/assembly/marks.ts";
 import { NotKnownYet } from "../../runbook/expression/evaluate.ts";
 import { inputDefault, readInputValue } from "../../runbook/input-value.ts";
 import type { CheckStep, DoStep, ForEachStep, IncludeStep, ManualStep, Step, WaitStep } from "../../runbook/schema.ts";
-import { allSteps, CANCEL, isOptionalCall } from "../../runbook/steps.ts";
+import { allSteps, CANCEL } from "../../runbook/steps.ts";
 import { countInside, enclosingInclude, isInside, pathsInside, stepOf, valuesAt } from "./blocks.ts";
 import { followedBy, refusal } from "./decision.ts";
 import { endOfDryRun, leftOutChange, plannedStep } from "./dry-run.ts";
@@ -333,10 +333,9 @@ export function wantsLock(
   { runbook, included }: Pick<OpenRun, "runbook" | "included">,
   program: { readonly actions: ReadonlyMap<string, { readonly danger: Danger }> },
 ): boolean {
-  if (runbook.lock === "exclusive") return true;
-  return allSteps({ runbook, included }).some(({ step, path }) => {
+  if (runbook.lock !== undefined) return runbook.lock === "exclusive";
+  return allSteps({ runbook, included }).some(({ step }) => {
     const danger = "do" in step ? program.actions.get(step.do)?.danger : undefined;
-    const hurts = danger === "disruptive" || danger === "destructive";
-    return hurts && (runbook.lock === undefined || isOptionalCall({ runbook, included }, path));
+    return danger === "disruptive" || danger === "destructive";
   });
 }

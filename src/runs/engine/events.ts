@@ -7,6 +7,7 @@ import type { Annotated } from "../../runbook/annotations.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import type { Asides } from "./briefing.ts";
+import type { NoteKind } from "./note-kind.ts";
 import type {
   Attempt,
   Evidence,
@@ -16,7 +17,6 @@ import type {
   Guard,
   LockHolder,
   ManualWatch,
-  NoteKind,
   Origin,
   Plan,
   ProgramOutput,

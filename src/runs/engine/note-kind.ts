@@ -1,4 +1,17 @@
-import type { Note, NoteKind, OpenRun } from "./run.ts";
+/** The kinds of note that the engine writes, and that are shown differently from people's notes. */
+export type NoteKind =
+  | "break-glass"
+  | "confirmed"
+  | "few-approvers"
+  | "token-revoked"
+  | "token-unverified"
+  | "no-effect"
+  | "unusable"
+  | "log"
+  | "joined"
+  | "assigned"
+  | "decision"
+  | "help";
 
 /** Runs that began before 1.2.0 stored no kinds. This is how each kind of note began, and whether it names a person. */
 const STORED_NOTES: readonly (readonly [NoteKind, string, boolean])[] = [
@@ -8,7 +21,12 @@ const STORED_NOTES: readonly (readonly [NoteKind, string, boolean])[] = [
   ["token-revoked", "the token of this call was revoked;", false],
 ];
 
-export function noteKind({ annotated }: Pick<OpenRun, "annotated">, { kind, text, by }: Note): NoteKind | undefined {
+type StoredNote = { readonly kind?: NoteKind | undefined; readonly text: string; readonly by: unknown };
+
+export function noteKind(
+  { annotated }: { readonly annotated?: true },
+  { kind, text, by }: StoredNote,
+): NoteKind | undefined {
   if (annotated || kind !== undefined) return kind;
   return STORED_NOTES.find(([, start, hasPerson]) => text.startsWith(start) && hasPerson === (by !== undefined))?.[0];
 }

@@ -9,6 +9,7 @@ import type { RenderedRemedy } from "../../runbook/remedy.ts";
 import type { Runbook, StepKind } from "../../runbook/schema.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import type { WithBriefings } from "./briefing.ts";
+import type { NoteKind } from "./note-kind.ts";
 
 export type Values = { readonly [key: string]: Json };
 
@@ -397,21 +398,6 @@ export type Evidence = {
   readonly bytes: number;
   readonly text: string | undefined;
 };
-
-/** The kinds of note that the engine writes, and that are shown differently from people's notes. */
-export type NoteKind =
-  | "break-glass"
-  | "confirmed"
-  | "few-approvers"
-  | "token-revoked"
-  | "token-unverified"
-  | "no-effect"
-  | "unusable"
-  | "log"
-  | "joined"
-  | "assigned"
-  | "decision"
-  | "help";
 
 export type Note = {
   readonly kind?: NoteKind | undefined;

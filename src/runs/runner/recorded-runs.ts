@@ -1,7 +1,7 @@
 import type { RecordedCall, RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { NEXT_STEP_CHECK } from "../../vocabulary/manual-remedy.ts";
-import { chargeDeclarationOf, RELEASED_UPGRADE_CHECK } from "../../runbook/in-charge.ts";
+import { chargeDeclarationOf } from "../../runbook/in-charge.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { RunEvent } from "../engine/events.ts";
 import { replay } from "../engine/evolve.ts";
@@ -103,13 +103,10 @@ function proceduresOf(
     const inner = step !== undefined && "include" in step ? included[step.include] : undefined;
     return inner === undefined ? [] : [{ runbook: inner, at: event.at }];
   });
-  const declared = [{ runbook, at: startedAt }, ...includes].flatMap(({ runbook: entered, at }) => {
+  return [{ runbook, at: startedAt }, ...includes].flatMap(({ runbook: entered, at }) => {
     const declaration = chargeDeclarationOf(entered);
     return declaration === undefined ? [] : [{ procedure: declaration.procedure, at }];
   });
-  const check = events.find((event) => event.type === "CheckRequested" && event.call.name === RELEASED_UPGRADE_CHECK);
-  const isCopy = check !== undefined && runbook.inCharge === undefined;
-  return isCopy ? [...declared, { procedure: "upgrade", at: check.at }] : declared;
 }
 
 function requiresVersion(upgradeOrder: Readonly<Record<string, unknown>>): boolean {

@@ -157,15 +157,11 @@ describe("the rounds of a repeat", () => {
     expect(JSON.stringify(play.open().phase).includes("despite")).toBe(isAllowed);
   });
 
-  it.each(["isAssistant", "isOnlooker"])("of no-leader may be started by one who %s, and then make no call", (flag) => {
+  it.each(["isAssistant", "isOnlooker"])("with a call cannot be started by one who %s", (flag) => {
     const [steps, more] = [
       "      - { id: call, do: test.remove-peer, with: { node: a } }",
       { by: { ...actor("bob"), [flag]: true } },
     ];
-    expect(() => playSteps(steps, more)).toThrow("[role]");
-    const play = playSteps(steps, more, "no-leader");
-    play.send(answer("a"));
-    play.send({ type: "retry", step: "call", ...alice });
-    expect(play.open().phase).toMatchObject({ name: "stuck", step: "call" });
+    expect(() => playSteps(steps, more, "no-leader")).toThrow("[role]");
   });
 });

@@ -52,7 +52,8 @@ describe("a run", () => {
     ["is a dry run", start(always, { dryRun: true })],
     ["is read-only", start(always, { readOnly: "assistant" })],
     ["has not reached its phase", start(book({ inCharge: { procedure: "outage", fromPhase: "Patch" } }))],
-    ["has a released id, and opts out", start(book({ id: "rollback-upgrade", inCharge: false }))],
+    ["opts out", start(book({ inCharge: false }))],
+    ["only has the id of a shipped runbook", start(book({ id: "rollback-upgrade" }))],
     ["has ended", start(always), { type: "RunFinished", at: T0 + 20, result: "aborted", text: "", by: BOB }],
   ])("is not in charge if it %s", (_name, first, ...later) => {
     expect(recordedChargeOf([first, ...task("ask"), ...later])).toBeUndefined();
@@ -86,11 +87,9 @@ describe("a run", () => {
 it.each([
   ["rebuild-from-snapshot", "gone", "snapshot"],
   ["emergency-seal", "measure", "kubernetes"],
-])("%s takes charge at the same step with and without its declaration", (id, before, first) => {
-  const { inCharge, ...released } = readShipped(id).runbook;
+])("%s takes charge after %s, at %s", (id, before, first) => {
+  const { runbook } = readShipped(id);
 
-  for (const runbook of [released, { ...released, inCharge }]) {
-    expect(recordedChargeOf([start(runbook), ...task(before)])).toBeUndefined();
-    expect(recordedChargeOf([start(runbook), ...task(first)])).toBeDefined();
-  }
+  expect(recordedChargeOf([start(runbook), ...task(before)])).toBeUndefined();
+  expect(recordedChargeOf([start(runbook), ...task(first)])).toBeDefined();
 });

@@ -8,7 +8,7 @@ const STARTED = {
   at: 1,
   inputs: {},
   runbook: { id: "acme", steps: [{ id: "shipped", include: "upgrade" }] },
-  included: { upgrade: { id: "upgrade", steps: [] } },
+  included: { upgrade: { id: "upgrade", inCharge: { procedure: "upgrade" }, steps: [] } },
 };
 const ATTEMPT = {
   type: "StepAttempted",
@@ -53,12 +53,6 @@ it("counts an included runbook once the run has reached it", async () => {
   expect(await recorded(STARTED, { type: "IncludeBegun", step: "shipped", at: 5 })).toMatchObject([
     { procedures: [{ procedure: "upgrade", at: 5 }] },
   ]);
-});
-
-it("recognises a released copy of the upgrade by its check", async () => {
-  const check = { type: "CheckRequested", at: 7, call: { name: "vault.upgrade-order", with: {} } };
-
-  expect(await recorded(STARTED, check)).toMatchObject([{ procedures: [{ procedure: "upgrade", at: 7 }] }]);
 });
 
 it.each([

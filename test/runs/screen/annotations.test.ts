@@ -26,61 +26,56 @@ function withNode(node: string): object {
   return { inputs: { cluster: "prod", node } };
 }
 
-describe.each(["Plain words.", ALARMING, "Do not start the runbook lost-peer."])(
-  "a runbook that says %j",
-  (say) => {
-    const text = [{ say, offer: "lost-peer" }];
-    const goal = [{ check: "test.peers", expect: "result.known", shows: { yes: say, no: text } }];
+describe.each(["Plain words.", ALARMING, "Do not start the runbook lost-peer."])("a runbook that says %j", (say) => {
+  const text = [{ say, offer: "lost-peer" }];
+  const goal = [{ check: "test.peers", expect: "result.known", shows: { yes: say, no: text } }];
 
-    it.each([true, false])("offers and warns as the chosen sentence declares (condition: %s)", (holds) => {
-      const both = [{ when: "result.known", warning: say, offer: ["lost-peer", "self"] }, { else: say }];
-      const play = playBook(bookOf([{ ...CHECK, expect: "true", shows: { both } }], { foldChecks: true }));
-      play.send(known("look", holds));
-      expect(shown(play.events())).toEqual(holds ? { offers: ["lost-peer", "outer"], warnings: ["look"] } : NOTHING);
-    });
+  it.each([true, false])("offers and warns as the chosen sentence declares (condition: %s)", (holds) => {
+    const both = [{ when: "result.known", warning: say, offer: ["lost-peer", "self"] }, { else: say }];
+    const play = playBook(bookOf([{ ...CHECK, expect: "true", shows: { both } }], { foldChecks: true }));
+    play.send(known("look", holds));
+    expect(shown(play.events())).toEqual(holds ? { offers: ["lost-peer", "outer"], warnings: ["look"] } : NOTHING);
+  });
 
-    it.each([
-      ["a task", { id: "a", manual: text }],
-      ["a question", { id: "a", ask: text, answer: { type: "bool" } }],
-      ["a last message", { id: "a", say: text, finish: "stopped" }],
-      ["a table of causes", { id: "a", causes: { Disk: text }, none: say }],
-      ["an otherwise", { ...CHECK, otherwise: { say, offer: "lost-peer" } }],
-      ["an otherwise that ends the run", { ...CHECK, otherwise: { say: text, finish: "resolved" } }],
-      ["a failed check", { ...CHECK, shows: { yes: say, no: text } }],
-    ])("shows the offer of %s", (_name, step) => {
-      const play = playBook(bookOf([step]));
-      if ("check" in step) play.send(known("look", false));
-      expect(shown(play.events()).offers).toEqual(["lost-peer"]);
-    });
+  it.each([
+    ["a task", { id: "a", manual: text }],
+    ["a question", { id: "a", ask: text, answer: { type: "bool" } }],
+    ["a last message", { id: "a", say: text, finish: "stopped" }],
+    ["a table of causes", { id: "a", causes: { Disk: text }, none: say }],
+    ["an otherwise", { ...CHECK, otherwise: { say, offer: "lost-peer" } }],
+    ["an otherwise that ends the run", { ...CHECK, otherwise: { say: text, finish: "resolved" } }],
+    ["a failed check", { ...CHECK, shows: { yes: say, no: text } }],
+  ])("shows the offer of %s", (_name, step) => {
+    const play = playBook(bookOf([step]));
+    if ("check" in step) play.send(known("look", false));
+    expect(shown(play.events()).offers).toEqual(["lost-peer"]);
+  });
 
-    it.each([true, false])("offers by the outcome of its goal (reached: %s)", (holds) => {
-      const play = playBook(
-        bookOf([{ id: "a", say: [{ say, offer: "upgrade" }], finish: "resolved" }], { goal }),
-      );
-      play.send(known("$goal1", holds));
-      expect(shown(play.events()).offers).toEqual([holds ? "upgrade" : "lost-peer"]);
-    });
+  it.each([true, false])("offers by the outcome of its goal (reached: %s)", (holds) => {
+    const play = playBook(bookOf([{ id: "a", say: [{ say, offer: "upgrade" }], finish: "resolved" }], { goal }));
+    play.send(known("$goal1", holds));
+    expect(shown(play.events()).offers).toEqual([holds ? "upgrade" : "lost-peer"]);
+  });
 
-    it("withdraws an offer with its task, and keeps only the warning after it", () => {
-      const manual = [{ say, warning: "Hands off ${inputs.node}.", offer: "lost-peer" }];
-      const play = playBook(bookOf([{ id: "work", manual, remedy: { kind: "stop" } }]));
-      const offers = ["", "no quorum", ""].map((objection) => {
-        play.send({ type: "record-check", step: "work", at: T0 + 1, outcome: { ok: true, value: { objection } } });
-        return shown(play.events()).offers;
-      });
-      expect(offers).toEqual([["lost-peer"], [], ["lost-peer"]]);
-      expect(play.open().phase).toMatchObject({ text: `${say} Hands off vault-2.` });
-      play.send({ type: "confirm-manual", step: "work", ...alice });
-      const { run } = loaded(play.events());
-      expect(run.steps.map((step) => lastingText(run, step))).toEqual(["Hands off vault-2."]);
+  it("withdraws an offer with its task, and keeps only the warning after it", () => {
+    const manual = [{ say, warning: "Hands off ${inputs.node}.", offer: "lost-peer" }];
+    const play = playBook(bookOf([{ id: "work", manual, remedy: { kind: "stop" } }]));
+    const offers = ["", "no quorum", ""].map((objection) => {
+      play.send({ type: "record-check", step: "work", at: T0 + 1, outcome: { ok: true, value: { objection } } });
+      return shown(play.events()).offers;
     });
+    expect(offers).toEqual([["lost-peer"], [], ["lost-peer"]]);
+    expect(play.open().phase).toMatchObject({ text: `${say} Hands off vault-2.` });
+    play.send({ type: "confirm-manual", step: "work", ...alice });
+    const { run } = loaded(play.events());
+    expect(run.steps.map((step) => lastingText(run, step))).toEqual(["Hands off vault-2."]);
+  });
 
-    it.each([{}, { textFirst: true }, { secrets: true }])("presents a task as declared: %j", (declared) => {
-      const play = playBook(bookOf([{ id: "work", manual: say, commands: ["ls"], ...declared }]));
-      expect(taskAnnotations(play.open(), "work")).toEqual(declared);
-    });
-  },
-);
+  it.each([{}, { textFirst: true }, { secrets: true }])("presents a task as declared: %j", (declared) => {
+    const play = playBook(bookOf([{ id: "work", manual: say, commands: ["ls"], ...declared }]));
+    expect(taskAnnotations(play.open(), "work")).toEqual(declared);
+  });
+});
 
 it.each([{}, { explicit: true }])("takes no button or warning from the wording of a runbook with %j", (fields) => {
   expect(shown(playBook(bookOf([{ id: "a", say: ALARMING }], fields)).events())).toEqual(NOTHING);

@@ -68,13 +68,9 @@ function webButtons(events) {
 const terminal = (run) => renderRun(run).flatMap(({ lines }) => lines);
 const reply = (run, typed) => readReply(typed, run, viewRun(run).choices);
 
-describe.each([
-  { name: "a declared decision", step: DECISION },
-  {
-    name: "the question that 1.2.0 stored",
-    step: { ...DECISION, id: "gone", decision: undefined, ifSkipped: "Kept." },
-  },
-])("$name (P19)", ({ step }) => {
+describe("a decision (P19)", () => {
+  const step = DECISION;
+
   it.each([slackButtons, webButtons])("has both answers alike, the one that keeps the data first: %p", (buttons) => {
     const [first, second] = buttons(play(step).events());
     expect(first).toEqual({ label: expect.stringContaining(LABELS.skip), isHighlighted: false });

@@ -21,7 +21,11 @@ describe("a result before a task", () => {
   const reading = { ...CHECK, expect: undefined, shows: "Xyzzy." };
   it.each([
     { name: "a passing check", step: { ...CHECK, shows: "Xyzzy." }, isShown: false },
-    { name: "a passing check that warns", step: { ...CHECK, shows: "Fine. Do not Xyzzy." }, isShown: true },
+    {
+      name: "a passing check that warns",
+      step: { ...CHECK, shows: [{ say: "Fine.", warning: "Xyzzy." }] },
+      isShown: true,
+    },
     {
       name: "a conditional sentence",
       step: { ...CHECK, shows: [{ when: "result.known", say: "Xyzzy." }] },
@@ -35,7 +39,7 @@ describe("a result before a task", () => {
     },
     { name: "a reading", step: reading, isShown: true },
     { name: "a reading with foldChecks", step: reading, foldChecks: true, isShown: false },
-    { name: "a bold reading with foldChecks", step: { ...reading, shows: "*Xyzzy*" }, foldChecks: true, isShown: true },
+    { name: "a warning with foldChecks", step: { ...reading, warning: true }, foldChecks: true, isShown: true },
     { name: "fold: false", step: { ...reading, fold: false }, foldChecks: true, isShown: true },
     { name: "a say", step: { id: "look", say: "Xyzzy." }, foldChecks: true, isShown: true },
     { name: "fold: true", step: { id: "look", say: "Xyzzy.", fold: true }, isShown: false },
@@ -58,11 +62,11 @@ describe("a result before a task", () => {
 
 describe("every surface", () => {
   it.each([
-    { manual: "Explanation.", order: /the-command[^]*Explanation/u },
-    { manual: "First drain the node. Explanation.", order: /Explanation[^]*the-command/u },
-    { manual: "Explanation:", order: /Explanation[^]*the-command/u },
-  ])("puts the command first, unless the text leads up to it: $manual", ({ manual, order }) => {
-    for (const screen of firstScreens(playBook(bookOf([{ ...TASK, manual }])).events())) expect(screen).toMatch(order);
+    { textFirst: false, order: /the-command[^]*Explanation/u },
+    { textFirst: true, order: /Explanation[^]*the-command/u },
+  ])("puts the command first, unless the text leads up to it: $textFirst", ({ textFirst, order }) => {
+    for (const screen of firstScreens(playBook(bookOf([{ ...TASK, manual: "Explanation.", textFirst }])).events()))
+      expect(screen).toMatch(order);
   });
 
   it("keeps help one step away, with its values", () => {
@@ -103,14 +107,9 @@ describe("every surface", () => {
 });
 
 it.each([
-  { step: { say: "Start the runbook lost-peer." }, offered: ["lost-peer"] },
-  {
-    step: { say: "If so, start the\nrunbook `lost-peer`; then start this runbook again." },
-    offered: ["lost-peer", "outer"],
-  },
   { step: { say: "It is lost.", offer: "lost-peer" }, offered: ["lost-peer"] },
-  { step: { say: "Do not start the runbook lost-peer." }, offered: [] },
-  { step: { say: "Start the runbook of your team." }, offered: [] },
+  { step: { say: "Try again.", offer: ["lost-peer", "self"] }, offered: ["lost-peer", "outer"] },
+  { step: { say: "Start the runbook lost-peer." }, offered: [] },
 ])("offers $offered for $step.say", ({ step, offered }) => {
   const { run } = loaded(playBook(bookOf([{ id: "end", finish: "stopped", ...step }])).events());
   const findRunbook = (id: string) => (["lost-peer", "outer"].includes(id) ? run : undefined);

@@ -29,6 +29,7 @@ describe("a run's buttons", () => {
     const task = {
       id: "work",
       manual: "Or start the runbook sealed-node.",
+      offer: "sealed-node",
       help: "Kick it.",
       labels: { skip: "It is gone" },
     };

@@ -29,7 +29,7 @@ describe("what a run asks of people", () => {
   const cases: readonly { name: string; events: readonly RunEvent[]; key: string; says: string; offers: string[] }[] = [
     {
       name: "work by hand: where secrets are typed, and a button for when it is done",
-      events: manualBegun(),
+      events: manualBegun().map((event) => ({ ...event, annotations: { secrets: true } })),
       key: "run:R1/manual:unseal:1",
       says: "Do not paste key shares or tokens here.",
       offers: [ids.action.manualDone, ids.action.help, ids.action.skip],
