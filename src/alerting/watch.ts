@@ -93,8 +93,9 @@ export class Watch {
     const { clusters, timers } = this.#options;
     const names = new Set(clusters().map(({ name }) => name));
     for (const name of names) {
-      const task = this.#tasks.get(name) ?? createPeriodicTask(async (signal) => await this.turn(name, signal), timers);
-      this.#tasks.set(name, task);
+      const task = this.#tasks.getOrInsertComputed(name, () =>
+        createPeriodicTask(async (signal) => await this.turn(name, signal), timers),
+      );
       task.start();
     }
     for (const [name, task] of this.#tasks) {

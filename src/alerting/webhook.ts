@@ -60,8 +60,7 @@ type WebhookContext = AlertmanagerOptions & { readonly refuse: Refuse };
 function createRefuse({ clock, logger = silentLogger }: AlertmanagerOptions): Refuse {
   const kinds = new Map<string, { loggedAt: number; count: number }>();
   return (response, status, why, detail = why) => {
-    const kind = kinds.get(why) ?? { loggedAt: Number.NEGATIVE_INFINITY, count: 0 };
-    kinds.set(why, kind);
+    const kind = kinds.getOrInsert(why, { loggedAt: Number.NEGATIVE_INFINITY, count: 0 });
     kind.count += 1;
     if (cacheAge(kind.loggedAt, clock.now()) >= LOG_EVERY_MS) {
       const from = response.req.socket.remoteAddress ?? "unknown";

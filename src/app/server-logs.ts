@@ -40,11 +40,8 @@ export function openServerLogs(
   loginCounts?: (cluster: string) => LoginCounts | undefined,
 ): ServerLogs {
   const all = new Map<string, Followers>();
-  const followersOf = (cluster: string): Followers => {
-    const followers = all.get(cluster) ?? createFollowers(openActivity(cluster));
-    all.set(cluster, followers);
-    return followers;
-  };
+  const followersOf = (cluster: string): Followers =>
+    all.getOrInsertComputed(cluster, () => createFollowers(openActivity(cluster)));
   const openActivity = (cluster: string): ClusterActivity =>
     new ClusterActivity({
       cluster,

@@ -15,8 +15,8 @@ export function createWorkloads(
     const { kubeconfigFile, ...settings } = cluster.kubernetes;
     const pods = new Map(cluster.nodes?.flatMap((node) => (node.pod === undefined ? [] : [[node.name, node.pod]])));
     const doubt = explainClusterMismatch(cluster, config.clusters);
-    const workload = opened.get(cluster) ?? openWorkload({ ...settings, pods, doubt }, { kubeconfigFile, env });
-    opened.set(cluster, workload);
-    return workload;
+    return opened.getOrInsertComputed(cluster, () =>
+      openWorkload({ ...settings, pods, doubt }, { kubeconfigFile, env }),
+    );
   };
 }

@@ -84,8 +84,7 @@ function createFlawList(): { readonly add: (kind: FlawKind, line: LogLine) => vo
   const flaws = new Map<string, { kind: FlawKind; file: string; count: number; lines: number[] }>();
   return {
     add: (kind, { file, number, count }) => {
-      const flaw = flaws.get(`${kind} ${file}`) ?? { kind, file, count: 0, lines: [] };
-      flaws.set(`${kind} ${file}`, flaw);
+      const flaw = flaws.getOrInsert(`${kind} ${file}`, { kind, file, count: 0, lines: [] });
       flaw.count += count;
       if (flaw.lines.length < LINES_SHOWN) flaw.lines.push(number);
     },

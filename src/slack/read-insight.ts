@@ -97,9 +97,7 @@ function byCluster<T>(clusters: readonly VaultCluster[], make: (cluster: VaultCl
   return (name: string): T | undefined => {
     const cluster = clusters.find((each) => each.name === name);
     if (cluster === undefined) return undefined;
-    const known = made.get(cluster) ?? make(cluster);
-    made.set(cluster, known);
-    return known;
+    return made.getOrInsertComputed(cluster, () => make(cluster));
   };
 }
 

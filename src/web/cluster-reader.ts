@@ -17,8 +17,7 @@ export function createClusterReader(poll: Sources["poll"], clock: Clock): Source
   const reads = new WeakMap<VaultCluster, () => Promise<ClusterStatusView>>();
   const keeping = { clock, forMs: SHARED_MS, keepsFailure: true };
   return async (cluster) => {
-    const read = reads.get(cluster) ?? cachedRead(async () => await poll(cluster), keeping);
-    reads.set(cluster, read);
+    const read = reads.getOrInsertComputed(cluster, () => cachedRead(async () => await poll(cluster), keeping));
     return await read();
   };
 }

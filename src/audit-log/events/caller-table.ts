@@ -23,9 +23,7 @@ export class CallerTable {
   admit(name: string): Caller | undefined {
     const known = this.#callers.get(name);
     if (known !== undefined || this.#callers.size >= MAX_CALLERS) return known;
-    const caller: Caller = {};
-    this.#callers.set(name, caller);
-    return caller;
+    return this.#callers.getOrInsert(name, {});
   }
 
   advance(minute: number, watchedMs: number): void {
@@ -49,9 +47,8 @@ export class CallerTable {
   /** Adds what other processes have learned, and returns the whole. */
   mergeBaselines(stored: StoredBaselines, minute: number): StoredBaselines {
     for (const [name, baseline] of stored) {
-      const caller = this.#callers.get(name) ?? {};
+      const caller = this.#callers.getOrInsert(name, {});
       (caller.baseline ??= new ReadBaseline()).merge(baseline);
-      this.#callers.set(name, caller);
     }
     for (const caller of this.#callers.values()) {
       caller.baseline?.learn(caller.reads?.minutes, minute);

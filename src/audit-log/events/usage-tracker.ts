@@ -197,9 +197,7 @@ export class UsageTracker {
 
   #countsOf(mount: string): OutcomeCounts {
     const name = this.#mounts.size < MAX_MOUNTS || this.#mounts.has(mount) ? mount : "other";
-    let counts = this.#mounts.get(name);
-    if (counts === undefined) this.#mounts.set(name, (counts = { success: 0, denied: 0, "not-found": 0, error: 0 }));
-    return counts;
+    return this.#mounts.getOrInsert(name, { success: 0, denied: 0, "not-found": 0, error: 0 });
   }
 }
 

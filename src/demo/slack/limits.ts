@@ -109,8 +109,7 @@ export function createRateLimiter(clock: Clock): RateLimiter {
     count: (method, channel) => {
       const rate = rates.get(method) ?? UNKNOWN;
       const key = method === "chat.postMessage" ? `${method} ${channel}` : method;
-      const bucket = buckets.get(key) ?? { tokens: rate.burst, at: clock.now() };
-      buckets.set(key, bucket);
+      const bucket = buckets.getOrInsert(key, { tokens: rate.burst, at: clock.now() });
       return take(bucket, rate, clock.now());
     },
     tighten: (method, rate) => {

@@ -74,11 +74,7 @@ export function createSharedReads(deadline: Deadline): SharedReads {
 
 function oncePerNode<T>(fetchFrom: (node: VaultNode) => Promise<T>): (node: VaultNode) => Promise<T> {
   const reads = new Map<VaultNode, Promise<T>>();
-  return async (node) => {
-    const read = reads.get(node) ?? fetchFrom(node);
-    reads.set(node, read);
-    return await read;
-  };
+  return async (node) => await reads.getOrInsertComputed(node, () => fetchFrom(node));
 }
 
 /**

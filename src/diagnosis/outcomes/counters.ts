@@ -88,8 +88,7 @@ function isCounted(name: string): boolean {
 }
 
 function addRoute(mounts: Map<string, MountGrowth>, [, verb, key = "", part]: RegExpExecArray, value: number): void {
-  const mount = mounts.get(key) ?? { requests: 0, ms: 0, updates: 0, tries: 0, ok: 0, errors: 0 };
-  mounts.set(key, mount);
+  const mount = mounts.getOrInsert(key, { requests: 0, ms: 0, updates: 0, tries: 0, ok: 0, errors: 0 });
   if (part === "sum") mount.ms += value;
   else {
     mount.requests += value;

@@ -75,8 +75,10 @@ export function createLeaseWalkCollector(options?: LeaseWalkOptions): Collector 
           void walker.stop();
         }
         for (const cluster of options.clusters) {
-          const held = walkers.get(cluster.name) ?? { cluster, walker: createLeaseWalker({ ...options, cluster }) };
-          walkers.set(cluster.name, held);
+          const held = walkers.getOrInsertComputed(cluster.name, () => ({
+            cluster,
+            walker: createLeaseWalker({ ...options, cluster }),
+          }));
           held.walker.start();
         }
       },

@@ -68,12 +68,10 @@ type ObjectType = { readonly object: Readonly<Record<string, ValueType>> };
 const objectTypes = new WeakMap<z.ZodObject, ObjectType>();
 
 export function zodObjectType(schema: z.ZodObject): ObjectType {
-  const known = objectTypes.get(schema);
-  if (known !== undefined) return known;
-  const entries = Object.entries(schema.shape).map(([key, field]) => [key, zodValueType(field)] as const);
-  const type = { object: Object.fromEntries(entries) };
-  objectTypes.set(schema, type);
-  return type;
+  return objectTypes.getOrInsertComputed(schema, () => {
+    const entries = Object.entries(schema.shape).map(([key, field]) => [key, zodValueType(field)] as const);
+    return { object: Object.fromEntries(entries) };
+  });
 }
 
 function unwrap(schema: z.core.$ZodType): z.core.$ZodType {

@@ -62,11 +62,7 @@ type CycleFinder = (id: string) => readonly string[] | undefined;
 function createCycleFinder(runbook: Runbook, library: Library): CycleFinder {
   const includers = new Map<string, string[]>();
   for (const [id, book] of Object.entries(includedIn(runbook, library)))
-    for (const { include } of allIncludes(book)) {
-      const held = includers.get(include);
-      if (held === undefined) includers.set(include, [id]);
-      else held.push(id);
-    }
+    for (const { include } of allIncludes(book)) includers.getOrInsert(include, []).push(id);
   const next = new Map<string, string | undefined>([[runbook.id, undefined]]);
   const queue = [runbook.id];
   for (let at = 0; at < queue.length; at++) {

@@ -286,9 +286,7 @@ function countOpen(open: readonly ListedRun[]): readonly Sample[] {
   for (const { summary } of open) {
     const labels = { vault_cluster: summary.cluster, runbook: summary.runbook, phase: summary.phase };
     const key = JSON.stringify(labels);
-    const count = counts.get(key) ?? { labels, value: 0 };
-    count.value += 1;
-    counts.set(key, count);
+    counts.getOrInsert(key, { labels, value: 0 }).value += 1;
   }
   return [...counts.values()];
 }

@@ -9,11 +9,7 @@ import type { VaultNode } from "../../vault/node.ts";
 export function guardCluster(cluster: VaultCluster, authorize: () => Promise<void>): VaultCluster {
   const guarded = new WeakMap<VaultNode, VaultNode>();
   // Nodes come and go. A node stays the same object while it exists, and so must its guarded copy.
-  const wrap = (node: VaultNode): VaultNode => {
-    const known = guarded.get(node) ?? guardNode(node, authorize);
-    guarded.set(node, known);
-    return known;
-  };
+  const wrap = (node: VaultNode): VaultNode => guarded.getOrInsertComputed(node, () => guardNode(node, authorize));
   return {
     ...cluster,
     get nodes() {

@@ -122,8 +122,7 @@ export class LogFollowers {
 
   async #read(node: string, target: LogTarget, signal: AbortSignal, isHurried: boolean): Promise<void> {
     if (target.source === "push") return;
-    const follower = this.#followers.get(node) ?? this.#open(node, target);
-    this.#followers.set(node, follower);
+    const follower = this.#followers.getOrInsertComputed(node, () => this.#open(node, target));
     const now = this.#clock.now();
     // A time that is further ahead is from before the clock was set back.
     if (follower.reading === undefined && now < follower.dueAt && follower.dueAt - now <= RETRY_DENIED_MS) return;

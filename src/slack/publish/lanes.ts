@@ -38,11 +38,7 @@ export function createLanes(): (name: string) => Lane {
     [EDIT_LANE, windowLane(EDITS)],
     [HOME_LANE, bucketLane(HOMES)],
   ]);
-  return (name) => {
-    const lane = lanes.get(name) ?? bucketLane(POSTS);
-    lanes.set(name, lane);
-    return lane;
-  };
+  return (name) => lanes.getOrInsertComputed(name, () => bucketLane(POSTS));
 }
 
 /** A token bucket of size `burst`; the last `reserve` tokens are for rank 0. */

@@ -17,11 +17,8 @@ export function sessionCluster(
   session: SessionToken,
 ): VaultCluster {
   const wrapped = new WeakMap<VaultNode, VaultNode>();
-  const wrap = (node: VaultNode): VaultNode => {
-    const known = wrapped.get(node) ?? withToken(node, transports(), { ...session, cluster: cluster.name });
-    wrapped.set(node, known);
-    return known;
-  };
+  const wrap = (node: VaultNode): VaultNode =>
+    wrapped.getOrInsertComputed(node, () => withToken(node, transports(), { ...session, cluster: cluster.name }));
   return {
     ...cluster,
     get nodes() {
