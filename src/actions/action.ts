@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import type { Clock, Timestamp } from "../lib/clock.ts";
 import type { Danger } from "../vocabulary/danger.ts";
-import { FailureError, type Failure } from "../lib/failure.ts";
+import { FailureError, refusal, type Failure } from "../lib/failure.ts";
 import type { Json } from "../lib/json.ts";
 import type { KubernetesNeed } from "../vocabulary/kubernetes-role.ts";
 import type { ForbiddableRemedy } from "../vocabulary/remedy.ts";
@@ -256,11 +256,7 @@ function throwIfAborted({ cluster, signal }: ActionContext, name: string): void 
 function parseInput<I extends z.ZodObject>(name: string, schema: I, input: Values): z.infer<I> {
   const parsed = schema.safeParse(input);
   if (parsed.success) return parsed.data;
-  throw new FailureError({
-    reason: "refused",
-    retryable: false,
-    message: `cannot start ${name}: its input is wrong, ${firstIssue(parsed.error)}; correct the step's \`with\``,
-  });
+  throw refusal(`cannot start ${name}: its input is wrong, ${firstIssue(parsed.error)}; correct the step's \`with\``);
 }
 
 function parseOutput(name: string, schema: z.ZodObject, output: unknown): Values {
@@ -293,9 +289,7 @@ type TextList = {
 export function readTextList({ check, input, text, most }: TextList): readonly string[] {
   const items = [...new Set(text.split(/[\s,]+/u).filter((item) => item !== ""))];
   if (items.length > 0 && items.length <= most) return items;
-  throw new FailureError({
-    reason: "refused",
-    retryable: false,
-    message: `cannot start ${check}: "${input}" has ${items.length} items, but needs 1 to ${most}; separate them with commas`,
-  });
+  throw refusal(
+    `cannot start ${check}: "${input}" has ${items.length} items, but needs 1 to ${most}; separate them with commas`,
+  );
 }

@@ -2,7 +2,7 @@ import { createHash, randomUUID } from "node:crypto";
 import { link, mkdir, open, readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { decodeText, EncodingError } from "../lib/decode-text.ts";
-import { FailureError, type FailureReason } from "../lib/failure.ts";
+import { FailureError, fileErrorCode, type FailureReason } from "../lib/failure.ts";
 import { parseJson } from "../lib/json.ts";
 import { parseUntrusted } from "../lib/parse-untrusted.ts";
 import { REVOCATION_LIST_NAME } from "../vocabulary/revocation-list.ts";
@@ -110,7 +110,7 @@ async function readBounded({ file }: ListLocation, signal: AbortSignal): Promise
     if (size > MAX_BYTES) throw new NoList(`it has ${size} bytes, and a list has at most ${MAX_BYTES}`);
     return await readFile(file, { signal });
   } catch (error) {
-    if (codeOf(error) === "ENOENT" || codeOf(error) === "ENOTDIR") return undefined;
+    if (fileErrorCode(error) === "ENOENT" || fileErrorCode(error) === "ENOTDIR") return undefined;
     throw error;
   }
 }
@@ -150,7 +150,7 @@ function failureOf(verb: "save" | "read", { cluster, name, file, directory }: Li
   const what = `cannot ${verb} the list ${name} of ${cluster}`;
   if (error instanceof NoList)
     return failure("invalid-answer", `${what}: ${file} is not a list, ${error.message}; create it again`);
-  const code = codeOf(error);
+  const code = fileErrorCode(error);
   if (code === "EEXIST")
     return failure("refused", `${what}: a list of this name exists, and lists are never replaced; choose another name`);
   const advice = `check that ${directory} is there and that sealwatch may ${verb === "save" ? "write" : "read"} it`;
@@ -159,10 +159,4 @@ function failureOf(verb: "save" | "read", { cluster, name, file, directory }: Li
 
 function failure(reason: FailureReason, message: string, cause?: unknown): FailureError {
   return new FailureError({ reason, retryable: reason === "unreachable", message }, { cause });
-}
-
-function codeOf(error: unknown): string {
-  const { name, code } = Object(error) as { readonly name?: unknown; readonly code?: unknown };
-  if (name === "AbortError") return "ABORT_ERR";
-  return typeof code === "string" ? code : "unknown";
 }

@@ -4,7 +4,7 @@ import { open, stat } from "node:fs/promises";
 import { createGunzip } from "node:zlib";
 import type { Timestamp } from "../lib/clock.ts";
 import { encodingOf } from "../lib/decode-text.ts";
-import { FailureError, type FailureReason } from "../lib/failure.ts";
+import { FailureError, fileErrorCode, type FailureReason } from "../lib/failure.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import { seekTime } from "./seek-time.ts";
 
@@ -234,8 +234,7 @@ const REASONS: Readonly<Record<string, FailureReason>> = {
 
 function failureOf(file: string, error: unknown): Error {
   if (error instanceof FailureError) return error;
-  const { name, code } = Object(error) as { readonly name?: unknown; readonly code?: unknown };
-  const known = name === "AbortError" ? "ABORT_ERR" : typeof code === "string" ? code : "unknown";
+  const known = fileErrorCode(error);
   const reason = REASONS[known] ?? "unreachable";
   const why =
     known === "Z_BUF_ERROR"

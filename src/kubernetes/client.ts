@@ -1,6 +1,6 @@
 import type { Configuration, KubeConfig } from "@kubernetes/client-node";
 import { createBodyLimit } from "../lib/body-limit.ts";
-import { FailureError, nestedErrorCode, type FailureReason } from "../lib/failure.ts";
+import { FailureError, nestedErrorCode, refusal, type FailureReason } from "../lib/failure.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
 
 export type KubernetesLogin = {
@@ -74,11 +74,9 @@ function loadConfig(config: KubeConfig, { kubeconfigFile, env }: KubernetesLogin
 }
 
 function noServiceAccount(setting: string): FailureError {
-  return new FailureError({
-    reason: "refused",
-    retryable: false,
-    message: `cannot ask the Kubernetes API: this is not a pod with a service account (KUBERNETES_SERVICE_HOST is not set); set ${setting}`,
-  });
+  return refusal(
+    `cannot ask the Kubernetes API: this is not a pod with a service account (KUBERNETES_SERVICE_HOST is not set); set ${setting}`,
+  );
 }
 
 function unreadableKubeconfig(file: string, error: unknown): FailureError {

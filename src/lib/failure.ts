@@ -116,6 +116,12 @@ export function errorCode(error: unknown): string | undefined {
   return typeof error.code === "string" ? error.code : undefined;
 }
 
+/** Like `errorCode`, but an abort is always `ABORT_ERR`, and an error without a code is `unknown`. */
+export function fileErrorCode(error: unknown): string {
+  const { name } = Object(error) as { readonly name?: unknown };
+  return name === "AbortError" || name === "TimeoutError" ? "ABORT_ERR" : (errorCode(error) ?? "unknown");
+}
+
 /** The code of the error or else of its nearest cause that has one: `fetch` and undici wrap the socket's error. */
 export function nestedErrorCode(error: unknown): string | undefined {
   const { cause } = Object(error) as { readonly cause?: unknown };

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FailureError } from "../lib/failure.ts";
+import { refusal, type FailureError } from "../lib/failure.ts";
 import type { Json } from "../lib/json.ts";
 import type { VaultRequest } from "./call.ts";
 
@@ -80,11 +80,9 @@ export function escapePath(prefix: string): string {
 }
 
 function leadsElsewhere(): FailureError {
-  return new FailureError({
-    reason: "refused",
-    retryable: false,
-    message: `cannot name leases by a prefix with "." or ".." in it: that is another path; check whether a proxy answers instead of Vault`,
-  });
+  return refusal(
+    `cannot name leases by a prefix with "." or ".." in it: that is another path; check whether a proxy answers instead of Vault`,
+  );
 }
 
 /** What Go's `ParseBool` takes as true. */

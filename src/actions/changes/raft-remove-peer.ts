@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { tallyAfterRemoval } from "../../diagnosis/observation/topology.ts";
-import { FailureError } from "../../lib/failure.ts";
+import { FailureError, refusal } from "../../lib/failure.ts";
 import { mergePolicy } from "../../vocabulary/vault-policy.ts";
 import { peerRemoval, type RaftServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -154,11 +154,7 @@ function notAMember(name: string, active: VaultNode): FailureError {
 }
 
 function isTheLeader(name: string): FailureError {
-  return new FailureError({
-    reason: "refused",
-    retryable: false,
-    message: `cannot remove ${name}: it is the leader and is running, so check again which node is lost`,
-  });
+  return refusal(`cannot remove ${name}: it is the leader and is running, so check again which node is lost`);
 }
 
 /** The facts that decide whether `node` may be removed, read at the same moment. */

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FailureError } from "../../lib/failure.ts";
+import { refusal, type FailureError } from "../../lib/failure.ts";
 import { sysMetrics } from "../../vault/endpoints/server.ts";
 import { defineCheck } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";
@@ -59,9 +59,7 @@ export const metric = defineCheck({
 });
 
 function badLabels(): FailureError {
-  return new FailureError({
-    reason: "refused",
-    retryable: false,
-    message: `cannot start vault.metric: "labels" is not a list of labels; write them as quantile="0.99",cluster="prod"`,
-  });
+  return refusal(
+    `cannot start vault.metric: "labels" is not a list of labels; write them as quantile="0.99",cluster="prod"`,
+  );
 }

@@ -2,8 +2,8 @@ import { isUtf8 } from "node:buffer";
 import type { Dirent } from "node:fs";
 import { lstat, opendir } from "node:fs/promises";
 import path from "node:path";
+import { fileErrorCode } from "../../lib/failure.ts";
 import type { BackupObject } from "../listing.ts";
-import { codeOf } from "./directory-failure.ts";
 
 /**
  * Reads names as bytes, because a Latin-1 name decoded as UTF-8 no longer opens its file. Node's types lack this
@@ -45,5 +45,5 @@ export async function readObject(directory: string, name: Buffer): Promise<Backu
 
 /** A retention job may delete a file during the listing, and a link may be dangling. */
 export function ignoreVanished(error: unknown): undefined {
-  if (codeOf(error) !== "ENOENT") throw error;
+  if (fileErrorCode(error) !== "ENOENT") throw error;
 }

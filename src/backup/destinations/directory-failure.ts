@@ -1,4 +1,4 @@
-import { FailureError, type FailureReason } from "../../lib/failure.ts";
+import { FailureError, fileErrorCode, type FailureReason } from "../../lib/failure.ts";
 
 export const REASONS: Readonly<Record<string, FailureReason>> = {
   ENOENT: "not-found",
@@ -12,17 +12,11 @@ export const REASONS: Readonly<Record<string, FailureReason>> = {
   ABORT_ERR: "aborted",
 };
 
-export function codeOf(error: unknown): string {
-  const { name, code } = Object(error) as { readonly name?: unknown; readonly code?: unknown };
-  if (name === "AbortError" || name === "TimeoutError") return "ABORT_ERR";
-  return typeof code === "string" ? code : "unknown";
-}
-
 type Attempt = { readonly directory: string; readonly task: string; readonly right: "read" | "write" };
 
 export function failureOf(error: unknown, { directory, task, right }: Attempt): FailureError {
   if (error instanceof FailureError) return error;
-  const code = codeOf(error);
+  const code = fileErrorCode(error);
   const reason = REASONS[code] ?? "unreachable";
   const advice =
     reason === "refused" ? "make room there" : `check that the directory is mounted and that sealwatch may ${right} it`;

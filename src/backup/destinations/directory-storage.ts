@@ -4,11 +4,11 @@ import { access, constants, link, lstat, open, rename, rm, stat, symlink } from 
 import path from "node:path";
 import process from "node:process";
 import { NoSuchObject } from "../../cloud/object-failures.ts";
-import { FailureError } from "../../lib/failure.ts";
+import { FailureError, fileErrorCode } from "../../lib/failure.ts";
 import type { BackupObject } from "../listing.ts";
 import { watchContent, type BackupStorage } from "../destination-client.ts";
 import { bytesOf, ignoreVanished, openEntries, pathOf, readable, readObject } from "./directory-entries.ts";
-import { codeOf, failureOf } from "./directory-failure.ts";
+import { failureOf } from "./directory-failure.ts";
 
 export function createDirectoryStorage(directory: string, prefix = ""): BackupStorage {
   const change = async (task: string, signal: AbortSignal, run: () => Promise<void>): Promise<void> => {
@@ -75,7 +75,7 @@ async function* read(
     const part = range && { start: range.start, end: range.start + range.length - 1 };
     yield* createReadStream(fileOf(directory, key), { signal, ...part }) as AsyncIterable<Uint8Array>;
   } catch (error) {
-    if (codeOf(error) === "ENOENT" && (await exists(directory)))
+    if (fileErrorCode(error) === "ENOENT" && (await exists(directory)))
       throw new NoSuchObject(`cannot read ${key} in ${directory}: there is no such file; check its name`);
     throw failureOf(error, { directory, task: `read ${key}`, right: "read" });
   }
@@ -95,7 +95,7 @@ async function write(directory: string, key: string, content: AsyncIterable<Uint
       await link(temporary, final);
     } catch (error) {
       if (await exists(final)) throw taken;
-      if (!NO_LINKS.has(codeOf(error))) throw error;
+      if (!NO_LINKS.has(fileErrorCode(error))) throw error;
       await rename(temporary, final);
     }
   });
@@ -109,7 +109,7 @@ async function point(directory: string, key: string, target: string, signal: Abo
     try {
       await symlink(bytesOf(target), temporary);
     } catch (error) {
-      if (!NO_LINKS.has(codeOf(error))) throw error;
+      if (!NO_LINKS.has(fileErrorCode(error))) throw error;
       await writeFlushed(temporary, read(directory, target, { signal }));
     }
     await rename(temporary, final);

@@ -1,5 +1,6 @@
 import { open, realpath } from "node:fs/promises";
 import path from "node:path";
+import { fileErrorCode } from "../../lib/failure.ts";
 import { listWithAttribution, type Attribution, type AttributionOptions } from "../attribution.ts";
 import { createContentCheck, FIRST_BYTES, LAST_BYTES, type ContentCheck, type HeadAndTail } from "../content-check.ts";
 import {
@@ -14,7 +15,7 @@ import {
 import type { StorageDestination } from "../destination-client.ts";
 import { addAttributed, createIgnoredTally, createTally } from "../tally.ts";
 import { ignoreVanished, openEntries, pathOf, readable, readObject } from "./directory-entries.ts";
-import { codeOf, failureOf, REASONS } from "./directory-failure.ts";
+import { failureOf, REASONS } from "./directory-failure.ts";
 import { createDirectoryStorage } from "./directory-storage.ts";
 
 type DirectoryOptions = AttributionOptions & {
@@ -94,7 +95,7 @@ async function readHeadAndTail(file: Buffer, { sizeBytes }: BackupObject): Promi
     };
     return { first: await readAt(FIRST_BYTES, 0), last: await readAt(LAST_BYTES, Math.max(0, sizeBytes - LAST_BYTES)) };
   } catch (error) {
-    if (REASONS[codeOf(error)] === "denied") return undefined;
+    if (REASONS[fileErrorCode(error)] === "denied") return undefined;
     throw error;
   }
 }

@@ -3,7 +3,7 @@ import type { Backup } from "../../config/sections/backup/backup.ts";
 import type { RestoreDrill } from "../../config/sections/backup/restore-drill.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { Clock, Ids, Timers } from "../../lib/clock.ts";
-import { FailureError, toFailure } from "../../lib/failure.ts";
+import { FailureError, refusal, toFailure } from "../../lib/failure.ts";
 import { readSecret, readToken, type SecretEnvironment } from "../../lib/files/read-secret.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { suggestion } from "../../lib/nearest.ts";
@@ -68,12 +68,7 @@ export async function drillRestore(
   const { signal, progress, onStage } = options;
   const sourceFacts = await readSourceFacts(source, signal);
   const { canary, unsealWithin: unsealWithinMs } = request.settings;
-  const cannotBegin = (why: string): FailureError =>
-    new FailureError({
-      reason: "refused",
-      retryable: false,
-      message: `cannot start a restore drill of ${config.name}: ${why}`,
-    });
+  const cannotBegin = (why: string): FailureError => refusal(`cannot start a restore drill of ${config.name}: ${why}`);
   const attempt = async (): Promise<DrillResult> => {
     const { lacks, snapshots, createServer } = await resolvePrerequisites(config, destination, {
       ...request,

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { exhaustive } from "../../lib/exhaustive.ts";
-import { FailureError } from "../../lib/failure.ts";
+import { refusal } from "../../lib/failure.ts";
 import type { OpenBaoResponse, OpenBaoCluster, OpenBaoSeal } from "./openbao.ts";
 
 /** Creates what the seal needs (a key file, or key and token in the KMS cluster) and returns the `seal` stanza. */
@@ -67,9 +67,7 @@ export async function post(
   const active = await kms.activeNode();
   const response = await kms.call(active, "POST", path, body);
   if (expected.includes(response.statusCode)) return response;
-  throw new FailureError({
-    reason: "refused",
-    retryable: false,
-    message: `cannot write ${path} on ${active.name}: answered ${response.statusCode}; the KMS cluster must be unsealed`,
-  });
+  throw refusal(
+    `cannot write ${path} on ${active.name}: answered ${response.statusCode}; the KMS cluster must be unsealed`,
+  );
 }

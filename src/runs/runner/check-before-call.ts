@@ -1,6 +1,6 @@
 import type { ActionServices } from "../../actions/services.ts";
 import type { Clock } from "../../lib/clock.ts";
-import { FailureError } from "../../lib/failure.ts";
+import { refusal } from "../../lib/failure.ts";
 import type { Effect } from "../engine/effects.ts";
 import type { FinishedRun, OpenRun } from "../engine/run.ts";
 import type { ClusterLocks } from "./ports.ts";
@@ -21,11 +21,7 @@ type CallCheckDeps = {
 export async function checkBeforeCall(effect: Effect, runId: string, deps: CallCheckDeps): Promise<void> {
   const why = effect.type === "perform" ? await whyNotCall(effect, runId, deps) : "it is no call that people agreed to";
   if (why === undefined) return;
-  throw new FailureError({
-    reason: "refused",
-    retryable: false,
-    message: `cannot change anything for run ${runId}: ${why}`,
-  });
+  throw refusal(`cannot change anything for run ${runId}: ${why}`);
 }
 
 type Call = Extract<Effect, { readonly type: "perform" }>;

@@ -1,5 +1,5 @@
 import type { DiagnosisStore } from "../../diagnosis/stored-memory.ts";
-import { FailureError } from "../../lib/failure.ts";
+import { refusal, type FailureError } from "../../lib/failure.ts";
 import type { TimedLock } from "../../lib/timed-lock.ts";
 import type { ClusterIdentity, IdentityMemory } from "../../vault/cluster.ts";
 import type {
@@ -71,19 +71,11 @@ export function createNotifier(): Notifier {
 
 /** A finished run must not take a lock, because nothing would ever release it. */
 export function finishedRunLockError(cluster: string, runId: string): FailureError {
-  return new FailureError({
-    reason: "refused",
-    retryable: false,
-    message: `cannot take the lock of cluster ${cluster} for run ${runId}: the run has ended; start another run`,
-  });
+  return refusal(`cannot take the lock of cluster ${cluster} for run ${runId}: the run has ended; start another run`);
 }
 
 export function cannotOpen(where: string, why: string, advice: string): FailureError {
-  return new FailureError({
-    reason: "refused",
-    retryable: false,
-    message: `cannot open the store in ${where}: ${why}; ${advice}`,
-  });
+  return refusal(`cannot open the store in ${where}: ${why}; ${advice}`);
 }
 
 /** The part of the store that a diagnosis reads besides its memory. */

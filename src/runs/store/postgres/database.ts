@@ -1,9 +1,9 @@
 import { Client, DatabaseError, Pool, type PoolClient } from "pg";
 import { wait, type Timers } from "../../../lib/clock.ts";
-import { FailureError } from "../../../lib/failure.ts";
+import { errorCode, FailureError } from "../../../lib/failure.ts";
 import { silentLogger, type Logger } from "../../../lib/logger.ts";
 import { clientConfig, describeDatabase, SESSION, type PostgresOptions } from "./connection.ts";
-import { codeOf, postgresFailure } from "./failure.ts";
+import { postgresFailure } from "./failure.ts";
 
 export type Statement = { readonly text: string; readonly values?: readonly unknown[] };
 
@@ -167,7 +167,7 @@ const RETRYABLE_CODES = new Set(["57P03", "53300", "25006", "40001", "40P01", "0
 
 function classifyFailure(error: unknown): FailureKind {
   if (!(error instanceof DatabaseError)) return "unknown";
-  const code = codeOf(error) ?? "";
+  const code = errorCode(error) ?? "";
   if (DISCONNECT_CODES.has(code)) return "unknown";
   return RETRYABLE_CODES.has(code) ? "again" : "refused";
 }

@@ -1,6 +1,6 @@
 import { DatabaseError } from "pg";
 import { explainConnection } from "../../../lib/connection-error.ts";
-import { FailureError, type FailureReason } from "../../../lib/failure.ts";
+import { errorCode, FailureError, type FailureReason } from "../../../lib/failure.ts";
 
 type FailedOperation = { readonly what: string; readonly where: string };
 
@@ -89,18 +89,12 @@ const EXPLANATIONS: readonly Explanation[] = [
 /** The message names the host and the database, and never the password. */
 export function postgresFailure({ what, where }: FailedOperation, error: unknown): FailureError {
   if (error instanceof FailureError) return error;
-  const code = codeOf(error);
+  const code = errorCode(error);
   const explained = EXPLANATIONS.find(({ codes }) => codes.includes(code ?? ""));
   const { reason, retryable, why, advice } = explained ?? ofConnection(code) ?? unexplained(error);
   const suffix = code === undefined ? "" : ` (${code})`;
   const message = `cannot ${what} in ${where}: ${why}${suffix}; ${advice}`;
   return new FailureError({ reason, retryable, message }, { cause: error });
-}
-
-/** The SQLSTATE of a server's error, or Node's code for a broken connection. */
-export function codeOf(error: unknown): string | undefined {
-  const { code } = error as { readonly code?: unknown };
-  return typeof code === "string" ? code : undefined;
 }
 
 const ADVICE = {
