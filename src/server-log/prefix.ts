@@ -86,9 +86,9 @@ const CLOCK = String.raw`\d:\d\d:\d\d`;
  * word must match.
  */
 function wordPattern(word: string): string {
-  const first = /^[[<]/u.test(word) ? `${escape(word.slice(0, 1))} *` : "";
+  const first = /^[[<]/u.test(word) ? `${RegExp.escape(word.slice(0, 1))} *` : "";
   const clock = new RegExp(CLOCK, "u").test(word) ? String.raw`(?=\S*${CLOCK})` : "";
-  const last = /[:|\]>]$/u.test(word) ? `(?<=${escape(word.slice(-1))})` : "";
+  const last = /[:|\]>]$/u.test(word) ? `(?<=${RegExp.escape(word.slice(-1))})` : "";
   return String.raw`${first}${clock}\S+${last}`;
 }
 
@@ -98,10 +98,6 @@ function wordPattern(word: string): string {
  */
 function attachedWordPattern(word: string): string {
   const mark = /[^\p{L}\p{N}]$/u.exec(word)?.[0];
-  if (mark === undefined) return escape(word);
-  return String.raw`(?:[^\s${escape(mark)}]*${escape(mark)}){${word.split(mark).length - 1}}`;
-}
-
-function escape(text: string): string {
-  return text.replaceAll(/[$()*+.?[\\\]^{|}]/gu, String.raw`\$&`).replaceAll("-", String.raw`\x2d`);
+  if (mark === undefined) return RegExp.escape(word);
+  return String.raw`(?:[^\s${RegExp.escape(mark)}]*${RegExp.escape(mark)}){${word.split(mark).length - 1}}`;
 }

@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
+import { text as readText } from "node:stream/consumers";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { z } from "zod";
 import { timeoutSignal } from "../../lib/running-time.ts";
@@ -44,19 +45,10 @@ async function send(request: ApiRequest, secureContext: SecureContext | undefine
     signal: timeoutSignal(request.timeoutMs ?? TIMEOUT_MS),
     ...(secureContext === undefined ? {} : { secureContext }),
   };
-  return new Promise((resolve, reject) => {
-    const outgoing = (url.protocol === "https:" ? httpsRequest : httpRequest)(url, options, (response) => {
-      readResponse(response).then(resolve, reject);
-    });
-    outgoing.on("error", reject);
-    outgoing.end(text);
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    (url.protocol === "https:" ? httpsRequest : httpRequest)(url, options, resolve).on("error", reject).end(text);
   });
-}
-
-async function readResponse(response: IncomingMessage): Promise<OpenBaoResponse> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of response) chunks.push(chunk as Buffer);
-  return { statusCode: response.statusCode ?? 0, body: parseBody(Buffer.concat(chunks).toString("utf8")) };
+  return { statusCode: response.statusCode ?? 0, body: parseBody(await readText(response)) };
 }
 
 function parseBody(text: string): unknown {

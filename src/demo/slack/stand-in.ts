@@ -1,4 +1,5 @@
-import { createServer, type Server } from "node:http";
+import { once } from "node:events";
+import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { createDispatcher, createEventFeed } from "./delivery/dispatcher.ts";
 import { signBody } from "./delivery/http-mode.ts";
@@ -34,7 +35,7 @@ export async function startSlackStandIn(options: SlackStandInOptions): Promise<S
   const api = openApi(options, { people, base, sockets });
   const router = createRouter({ api, people });
   server.on("request", (request, response) => void router.handle(request, response));
-  await listen(server, options.port ?? 0);
+  await once(server.listen(options.port ?? 0, "127.0.0.1"), "listening");
   return {
     ...createControls({ people, api, sockets, router }),
     apiUrl: `${base()}/api/`,
@@ -103,13 +104,6 @@ function openApi(options: SlackStandInOptions, { people, base, sockets }: ApiDep
 
 function signer({ signingSecret, clock }: SlackStandInOptions): SlackStandIn["sign"] {
   return (body) => signBody(signingSecret ?? "stand-in signing secret", body, Math.floor(clock.now() / 1000));
-}
-
-async function listen(server: Server, port: number): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(port, "127.0.0.1", () => resolve());
-  });
 }
 
 type Internals = {

@@ -1,5 +1,7 @@
+import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { text as readText } from "node:stream/consumers";
 import { parseJson } from "../../lib/json.ts";
 import { errors, type SimulatedResponse } from "./route.ts";
 
@@ -40,10 +42,7 @@ export function createNodeServer(options: NodeServerOptions): NodeServer {
       const opened = createServer((request, response) => {
         serve(request, response, options).catch(() => response.destroy());
       });
-      await new Promise<void>((resolve, reject) => {
-        opened.once("error", reject);
-        opened.listen(port, "127.0.0.1", resolve);
-      });
+      await once(opened.listen(port, "127.0.0.1"), "listening");
       server = opened;
       port = (opened.address() as AddressInfo).port;
     },
@@ -51,10 +50,8 @@ export function createNodeServer(options: NodeServerOptions): NodeServer {
       const closing = server;
       server = undefined;
       if (closing === undefined) return;
-      await new Promise((resolve) => {
-        closing.close(resolve);
-        closing.closeAllConnections();
-      });
+      closing.close().closeAllConnections();
+      await once(closing, "close");
     },
   };
 }
@@ -74,8 +71,6 @@ async function serve(incoming: IncomingMessage, response: ServerResponse, option
 }
 
 async function readRequest(incoming: IncomingMessage): Promise<SimulatedRequest> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of incoming) chunks.push(chunk as Buffer);
   const { pathname, searchParams } = new URL(incoming.url ?? "/", "http://node");
   const { "x-vault-token": token, "x-vault-no-request-forwarding": forbidden } = incoming.headers;
   return {
@@ -85,7 +80,7 @@ async function readRequest(incoming: IncomingMessage): Promise<SimulatedRequest>
     token: Array.isArray(token) ? token[0] : token,
     namespace: incoming.headers["x-vault-namespace"]?.toString(),
     forwardingForbidden: forbidden !== undefined,
-    body: parseBody(Buffer.concat(chunks).toString("utf8")),
+    body: parseBody(await readText(incoming)),
   };
 }
 

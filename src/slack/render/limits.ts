@@ -1,4 +1,5 @@
 import type { types } from "@slack/bolt";
+import { isRecord } from "../../lib/json.ts";
 import type { Block, Content } from "./content.ts";
 import { bytesOf, cut, cutBytes, cutMarkup } from "./mrkdwn.ts";
 
@@ -85,7 +86,7 @@ function fitEach(blocks: readonly Block[]): readonly Block[] {
 type Fit = (block: BlockNode) => BlockNode | undefined;
 
 const fitSection: Fit = ({ accessory, ...block }) => {
-  const beside = isBlockNode(accessory) ? fitElement(accessory) : undefined;
+  const beside = isRecord(accessory) ? fitElement(accessory) : undefined;
   return { ...fitTexts(block, { text: MAX.section }), ...(beside === undefined ? {} : { accessory: beside }) };
 };
 
@@ -111,7 +112,7 @@ const fitActions: Fit = (block) => {
 
 /** A select with no valid option becomes a text field, so that the form still asks for the value. */
 const fitInput: Fit = (block) => {
-  if (!isBlockNode(block["element"])) return undefined;
+  if (!isRecord(block["element"])) return undefined;
   const { action_id: id } = block["element"];
   const element = fitElement(block["element"]) ?? { type: "plain_text_input", action_id: id };
   return { ...fitTexts(block, { label: MAX.label, hint: MAX.label }), element };
@@ -134,7 +135,7 @@ function fitRichPart(part: BlockNode): BlockNode | undefined {
 }
 
 const fitTask: Fit = ({ output, ...task }) => {
-  const fitted = isBlockNode(output) ? fitRichText(output) : undefined;
+  const fitted = isRecord(output) ? fitRichText(output) : undefined;
   const title = cut(nonBlank(task["title"]), MAX.plan.title);
   return { ...task, title, ...(fitted === undefined ? {} : { output: fitted }) };
 };
@@ -158,7 +159,7 @@ const BLOCKS: Readonly<Record<Block["type"], Fit>> = {
 
 /** Undefined if nothing usable is left, as with a select without valid options. */
 function fitElement(element: BlockNode): BlockNode | undefined {
-  const confirmed = isBlockNode(element["confirm"]) ? { ...element, confirm: fitConfirm(element["confirm"]) } : element;
+  const confirmed = isRecord(element["confirm"]) ? { ...element, confirm: fitConfirm(element["confirm"]) } : element;
   return (ELEMENTS[String(element["type"])] ?? ((same: BlockNode) => same))(confirmed);
 }
 
@@ -206,7 +207,7 @@ function fitOptions(list: BlockNode, max: number): readonly BlockNode[] {
 
 /** Slack refuses a select whose initial option is not exactly one of its options. */
 function keepInitial({ initial_option: initial, ...list }: BlockNode, options: readonly BlockNode[]): BlockNode {
-  const found = isBlockNode(initial) ? options.find(({ value }) => value === initial["value"]) : undefined;
+  const found = isRecord(initial) ? options.find(({ value }) => value === initial["value"]) : undefined;
   return found === undefined ? list : { ...list, initial_option: found };
 }
 
@@ -220,11 +221,7 @@ export type BlockNode = Readonly<Record<string, unknown>>;
 
 export function nodesAt(part: BlockNode, key: string): readonly BlockNode[] {
   const value = part[key];
-  return Array.isArray(value) ? value.filter(isBlockNode) : [];
-}
-
-function isBlockNode(value: unknown): value is BlockNode {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+  return Array.isArray(value) ? value.filter(isRecord) : [];
 }
 
 /** Slack refuses blank text. */
@@ -237,7 +234,7 @@ function nonBlank(text: unknown, blank = "(no text)"): string {
  * mentions. We write out the markup that we mean.
  */
 function fitText(value: unknown, max: number): BlockNode {
-  const part = isBlockNode(value) ? value : { type: "plain_text", text: value };
+  const part = isRecord(value) ? value : { type: "plain_text", text: value };
   const text = nonBlank(part["text"]);
   if (part["type"] === "mrkdwn") return { ...part, text: cutMarkup(text, max), verbatim: true };
   return { ...part, text: cut(text, max) };
@@ -279,7 +276,7 @@ const TEXTS: ReadonlySet<string> = new Set(["text", "title", "alt_text"]);
 /** Counts the characters of all texts, at any depth. */
 export function textSum(value: unknown): number {
   if (Array.isArray(value)) return sum(value, textSum);
-  if (!isBlockNode(value)) return 0;
+  if (!isRecord(value)) return 0;
   return sum(Object.entries(value), ([key, item]) =>
     TEXTS.has(key) && typeof item === "string" ? item.length : textSum(item),
   );
@@ -311,7 +308,7 @@ function shrunk(block: Block): Block | undefined {
 
 function longest(value: unknown): number {
   if (Array.isArray(value)) return Math.max(0, ...value.map(longest));
-  if (!isBlockNode(value)) return 0;
+  if (!isRecord(value)) return 0;
   return Math.max(
     0,
     ...Object.entries(value).map(([key, item]) =>
@@ -322,7 +319,7 @@ function longest(value: unknown): number {
 
 function halved(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(halved);
-  if (!isBlockNode(value)) return value;
+  if (!isRecord(value)) return value;
   const shorten = value["type"] === "mrkdwn" ? cutMarkup : cut;
   return Object.fromEntries(
     Object.entries(value).map(([key, item]) => {

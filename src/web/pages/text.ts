@@ -1,6 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { html, type Html } from "../../lib/html.ts";
+import { toIso } from "../../lib/iso-time.ts";
 import type { Actor } from "../../people/access/person.ts";
 import {
   cleanText,
@@ -134,8 +135,4 @@ export function briefDuration(milliseconds: number): string {
 /** `3m ago` or `in 12m 5s` */
 export function formatRelativeTime(at: Timestamp, now: Timestamp): string {
   return at <= now ? `${formatDuration(now - at)} ago` : `in ${formatDuration(at - now)}`;
-}
-
-function toIso(at: Timestamp): string {
-  return new Date(at).toISOString();
 }
