@@ -32,7 +32,7 @@ steps:
       - { when: next.advice != "", say: "${next.advice} ${next.afterwards}" }
       - else: ${next.reason} ${next.afterwards}
       - &warning { when: next.warning != "", warning: "${next.warning}" }
-    labels: { done: It is fixed, skip: That is not it }
+    labels: { done: &fixed It is fixed, skip: That is not it }
     instead: { restart: The fix needs a restart }
     ifSkipped: Nothing changes yet. The run goes on without this error.
     help: "The lines around the error may say more: `${logCommand(next.node)}`"
@@ -42,7 +42,7 @@ steps:
     manual: ["${next.advice} Read the log of `${next.node}`, and fix the cause. ${next.afterwards}", *warning]
     textFirst: true
     commands: ["${logCommand(next.node)}"]
-    labels: { done: It is fixed, skip: Cannot fix it }
+    labels: { done: *fixed, skip: &cannot_fix Cannot fix it }
     ifSkipped: &stronger Nothing changes yet. The run names the next stronger step, if there is one.
   - id: cause
     title: ${next.title}
@@ -61,7 +61,7 @@ steps:
       - when: next.recovering
         say: If it says "not part of stable configuration", peers.json was wrong. Skip this step to write it again.
     commands: [{ when: "!next.is_log_quoted", run: "${logCommand(next.nodes)}" }]
-    labels: { skip: Cannot fix it }
+    labels: { skip: *cannot_fix }
     ifSkipped: *stronger
     help:
       - "- Check the clock (`chronyc tracking`), the disk (`df -h`) and the cluster port (`nc -vz OTHER_NODE ${ports}`)."

@@ -48,7 +48,7 @@ steps:
           - else: ${stopCommand(inputs.node)}
           - { when: "!k8s.configured && !guards_stop", run: "${installCommand(inputs.node, inputs.version)}" }
           - &start { only: hosts, run: "${startCommand(inputs.node)}" }
-        labels: { skip: It does not start }
+        labels: &no_start { skip: It does not start }
         ifSkipped: &no_other No other node is stopped until this one is back.
         help: &does_not_start
           - "- No answer a minute after its start: read `${logCommand(inputs.node)}`. Usually the new version refuses a setting."
@@ -93,7 +93,7 @@ steps:
             run: kubectl get pod ${inputs.pod} -n ${k8s.namespace}
           - { only: hosts, run: "${installCommand(inputs.node, inputs.version)}" }
           - *start
-        labels: { skip: It does not start }
+        labels: *no_start
         ifSkipped: *no_other
         help: *does_not_start
         watch: *is_upgraded

@@ -20,7 +20,8 @@ tests:
       faults: [{ seal: [vault-0, vault-1] }]
     expect:
       outcome: stopped
-      says: [Sealed on purpose by bob at, Do not unseal.]
+      reaches: [stays_sealed]
+      says: [bob, reopen-after-seal]
       saysNot: [Unseal them]
       neverReaches: [each, bring_back]
 

@@ -25,7 +25,7 @@ tests:
   - name: after peers.json it leads back to three voters and a snapshot
     cluster: { faults: [{ stop: [vault-1, vault-2] }] }
     people:
-      - { at: start_node, skip: It does not start }
+      - { at: start_node, skip: it exits again }
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
       - { at: replace, answer: replace }
@@ -41,7 +41,7 @@ tests:
   - name: an abort during peers.json warns of the old data
     cluster: &no_quorum { faults: [{ stop: [vault-1, vault-2] }] }
     people:
-      - { at: start_node, skip: It does not start }
+      - { at: start_node, skip: it exits again }
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
       - { at: peers, abort: the owner takes over }

@@ -480,7 +480,7 @@ tests:
 
   - name: a scheduled run names the next step, and ends by itself
     cluster: { seal: shamir, faults: [{ stop: [vault-1, vault-2] }] }
-    expect: { outcome: stopped, says: ["Next: Start vault-"] }
+    expect: { outcome: stopped, reaches: [still_down], says: ["vault-1, vault-2"] }
     attended: false
 
   - name: a dry run ends by itself

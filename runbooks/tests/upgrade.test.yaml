@@ -757,7 +757,7 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].works", answer: "yes" }
-      - { at: "rolling[0].swap_leader", skip: It does not start }
+      - { at: "rolling[0].swap_leader", skip: it exits again }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -928,8 +928,8 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].works", answer: "yes" }
-      - { at: "rolling[0].swap_leader", after: 10s, skip: It does not start }
-      - { at: "rolling[0].recovery.start_node", skip: It does not start }
+      - { at: "rolling[0].swap_leader", after: 10s, skip: it exits again }
+      - { at: "rolling[0].recovery.start_node", skip: it exits again }
       - { at: "rolling[0].recovery.works", answer: no }
       - { at: "rolling[0].recovery.restore_kms", after: 10s, confirm: true }
     expect:

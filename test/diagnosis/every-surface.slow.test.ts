@@ -6,6 +6,7 @@ import { readClusterAlerts } from "../../src/app/cluster-alerts.ts";
 import { DEFAULT_COLLECTORS } from "../../src/config/sections/exporter.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { DEFAULT_COMMAND } from "../../src/vocabulary/slash-command.ts";
+import { sealedOnPurposeBy } from "../support/shipped-wording.ts";
 import { abortedBy, answeredBy, runDrill, doneBy } from "../system/runbooks/drills/run-drill.ts";
 import { startDrill, type DrillFixture } from "../system/runbooks/drills/drill-fixture.ts";
 import { closedByHand, sealedByTwo } from "../system/runbooks/drills/sealed-by-two.ts";
@@ -20,7 +21,7 @@ import { PEOPLE } from "../support/slack-people.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { restart } from "../system/outages/operator.ts";
 
-const SENTENCE = /Sealed on purpose by erin at [\d: -]+ UTC\. Do not unseal\./u;
+const SENTENCE = sealedOnPurposeBy("erin");
 const RUNBOOK_TEXTS = {
   meaning: "An intruder.",
   impact: "Vault stops.",

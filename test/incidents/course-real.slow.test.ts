@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../support/real.ts";
+import { recoveryTitle } from "../support/shipped-wording.ts";
 import { PEOPLE } from "../support/slack-people.ts";
 import { createScreenshots } from "../system/acceptance/screenshots.ts";
 import { headersOf, startTeamSetup } from "../system/acceptance/shared-incident/fixture.ts";
@@ -114,7 +115,7 @@ describeOnBoth(
     it("keeps the cause and the colleague's note in the catch-up, once the node runs and another takes charge", async () => {
       await rename(`${keyOf(broken)}.old`, keyOf(broken));
       await broken.start();
-      await see("alice", run, new RegExp(`Unseal ${broken.name}`, "u"));
+      await see("alice", run, recoveryTitle("unseal", { nodes: [broken.name] }));
       const headers = { ...headersOf("carol"), Origin: addressOf("carol") };
       await fetch(addressOf("carol") + run, { method: "POST", body: new URLSearchParams({ type: "assign" }), headers });
 

@@ -11,8 +11,8 @@ export function textWith(...parts: readonly string[]): ReturnType<typeof expect.
 }
 
 /** Matches a whole text in which each `...` stands for wording on one line that the test does not depend on. */
-export function textLike(pattern: string): string {
-  const parts = pattern.split(/ ?\.\.\. ?/u).map((part) => wholePart(part));
+export function textLike(template: string): string {
+  const parts = template.split(/ ?\.\.\. ?/u).map((part) => wholePart(part));
   return expect.stringMatching(new RegExp(`^${parts.join(".*")}$`, "u")) as unknown as string;
 }
 
@@ -20,4 +20,10 @@ function wholePart(part: string): string {
   const before = /^[\w/]/u.test(part) ? String.raw`(?<![\w/-]|\w\.)` : "";
   const after = /[\w/]$/u.test(part) ? String.raw`(?![\w/-]|\.\w)` : "";
   return before + part.replaceAll(/[$()*+.?[\\\]^{|}]/gu, String.raw`\$&`) + after;
+}
+
+/** A regular expression in which an inserted pattern keeps its meaning, and an inserted string matches as it is. */
+export function pattern(source: TemplateStringsArray, ...inserted: readonly (RegExp | string)[]): RegExp {
+  const parts = inserted.map((each) => (typeof each === "string" ? RegExp.escape(each) : `(?:${each.source})`));
+  return new RegExp(String.raw(source, ...parts), "u");
 }

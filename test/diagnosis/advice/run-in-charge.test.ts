@@ -13,6 +13,8 @@ import type { RunInCharge } from "../../../src/diagnosis/advice/recorded-run.ts"
 import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import { createProblemsCollector } from "../../../src/exporter/collectors/problems.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
+import { recoveryTitle } from "../../support/shipped-wording.ts";
+import { pattern } from "../../support/text-matchers.ts";
 import { certificate, evaluateSketch, member, NOW, type Sketch } from "../cluster-state.ts";
 import { pages, surfaces, where } from "../surfaces.ts";
 
@@ -118,7 +120,7 @@ it.each<Partial<RunInCharge>>([
   const step = { kind: "start", nodes: ["vault-2"] };
   const { status = "" } = await surfaces(evaluation);
 
-  expect(status).toMatch(/Turn the key.*Start vault-2/su);
+  expect(status).toMatch(pattern`Turn the key[^]*${recoveryTitle("start", { nodes: ["vault-2"] })}`);
   expect(await clusterNextStep.read(contextOf("run-8", evaluation), {})).toMatchObject(step);
 });
 

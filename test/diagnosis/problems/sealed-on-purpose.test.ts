@@ -7,6 +7,8 @@ import type { RecordedRun } from "../../../src/diagnosis/advice/recorded-run.ts"
 import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import type { Procedure } from "../../../src/vocabulary/procedure.ts";
 import { clusterPanel } from "../../../src/web/pages/cluster-panel.ts";
+import { recoveryTitle } from "../../support/shipped-wording.ts";
+import { pattern } from "../../support/text-matchers.ts";
 import { evaluateSketch, NOW, buildClusterState, type Sketch } from "../cluster-state.ts";
 
 const AT = NOW - 120_000;
@@ -122,7 +124,7 @@ describe("an intentional seal", () => {
   it("of one node does not cover another", async () => {
     const text = await status(TWO, [calling("vault.seal-node", "vault-2")]);
     expect(text).toContain("vault-2 was sealed on purpose by alice");
-    expect(text).toMatch(/NEXT +Unseal vault-0\..*Do not unseal vault-2/su);
+    expect(text).toMatch(pattern`NEXT +${recoveryTitle("unseal", { nodes: ["vault-0"] })}\.[^]*Do not unseal vault-2`);
   });
 });
 

@@ -3,6 +3,8 @@ import { executeTest } from "../../../src/runbook-test/execute.ts";
 import { loadTests } from "../../../src/runbook-test/load-tests.ts";
 import type { PreparedTest } from "../../../src/runbook-test/test-file.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
+import { recoveryTitle, shippedLabel, shippedTitle } from "../../support/shipped-wording.ts";
+import { pattern } from "../../support/text-matchers.ts";
 import { MINUTE, postmortemOf, sectionOf, START } from "./drafts.ts";
 
 jest.setTimeout(120_000);
@@ -33,9 +35,11 @@ describe("the post-mortem of a shipped runbook", () => {
     expect(sectionOf(draft, "Summary")).toContain("root token leaked");
     expect(sectionOf(draft, "Impact")).toMatch(/Clients kept out.* until /u);
     expect(sectionOf(draft, "Who decided what")).toMatch(
-      /"Seal the cluster"[^]*approved "Seal every node"[^]*"Yes, rotate/u,
+      pattern`"${shippedLabel("emergency-seal", "measure", "seal everything")}"[^]*approved "${shippedTitle("emergency-seal", "seal_all")}"[^]*"${shippedLabel("reopen-after-seal", "storage", "yes")}`,
     );
-    expect(sectionOf(draft, "Timeline")).not.toMatch(/seal_all|rounds|Check the nodes|StatefulSet/u);
+    expect(sectionOf(draft, "Timeline")).not.toMatch(
+      pattern`seal_all|rounds|${shippedTitle("emergency-seal", "situation")}|StatefulSet`,
+    );
     expect(await followUps([seal])).toMatch(/reopen-after-seal[^]*Rotate/u);
     expect(await followUps([seal, before(reopening, "let_in")])).toContain("firewall");
     expect(sectionOf(draft, "Follow-ups")).toContain("snapshot");
@@ -47,7 +51,7 @@ describe("the post-mortem of a shipped runbook", () => {
     const healthy = (from: number, to?: number) => ({ conditions: [{ from, to, condition: "Healthy" as const }] });
 
     expect(await followUps([before(events, "saved_by_hand")])).toMatch(/snapshot[^]*voters/u);
-    expect(await followUps([events])).not.toMatch(/snapshot|Start vault/u);
+    expect(await followUps([events])).not.toMatch(pattern`snapshot|${recoveryTitle("start")}`);
     expect(await followUps([events], healthy(0, START + MINUTE))).toContain("voters");
     expect(await followUps([events], healthy(START + 60 * MINUTE))).not.toContain("- [ ]");
   });

@@ -13,7 +13,9 @@ import { runList } from "../../../src/web/pages/run-list.ts";
 import { runPage } from "../../../src/web/pages/run-page.ts";
 import { postmortemOf, sectionOf } from "../../incidents/postmortem/drafts.ts";
 import { render, loaded } from "../../slack/render/render.ts";
+import { recoveryTitle } from "../../support/shipped-wording.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { pattern } from "../../support/text-matchers.ts";
 import { actor } from "../engine/run-specification.ts";
 
 jest.setTimeout(60_000);
@@ -63,7 +65,7 @@ describe("a run that seals the cluster", () => {
     { id: "seal", do: "vault.seal-cluster", with: { cluster: "${inputs.cluster}" } },
   ];
   const approval = { at: "seal", by: ["approver", "second"], approve: "prod" };
-  const endWatch = { at: "fix.rounds[0].guard", skip: "End the watch" };
+  const endWatch = { at: "fix.rounds[0].guard", skip: "we know enough" };
   const people = [{ at: "fix.measure", answer: "seal everything" }, { ...approval, at: "fix.seal_all" }, endWatch];
   const byStarter = /Sealed by the starter at \d\d:\d\d UTC/u;
 
@@ -110,7 +112,7 @@ describe("a recovery with peers.json", () => {
       ],
       people: [
         { at: "fix.way", answer: "yes" },
-        { at: "fix.bring_back", skip: "The data is gone" },
+        { at: "fix.bring_back", skip: "the disks are lost" },
         { at: "fix.stop", answer: "continue", refused: "phrase" },
         { at: "fix.replace", answer: "finish" },
         { at: "fix.saved_by_hand", confirm: true },
@@ -127,6 +129,6 @@ describe("a recovery with peers.json", () => {
     for (const screen of screensOf(events))
       expect(screen).toMatch(/Do not start or unseal vault-1, vault-2 with old data/u);
     expect(undone).toContain("rejoin empty");
-    expect(undone).not.toMatch(/Start vault|Take a snapshot/u);
+    expect(undone).not.toMatch(pattern`${recoveryTitle("start")}|${recoveryTitle("snapshot")}`);
   });
 });

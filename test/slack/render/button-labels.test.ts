@@ -7,6 +7,7 @@ import { describeValidAnswers } from "../../../src/runs/engine/view.ts";
 import { alertCard } from "../../../src/slack/render/alert-card.ts";
 import { offerButtons } from "../../../src/slack/render/run-buttons.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
+import { shippedLabel } from "../../support/shipped-wording.ts";
 import { buttonLabels, longLabels } from "../button-labels.ts";
 import {
   alertGroup,
@@ -31,7 +32,7 @@ it("fits every answer and exit of the shipped runbooks on a button", () => {
     if ("ask" in step) return [...optionsOf(step.answer), "skip"].map((option) => step.labels?.[option] ?? option);
     return "manual" in step ? [...Object.values(step.labels ?? {}), ...Object.values(step.instead ?? {})] : [];
   });
-  expect(labels).toContain("It is gone for good");
+  expect(labels).toContain(shippedLabel("recovery-loop.part", "gone", "done"));
   expect(longLabels(labels)).toEqual([]);
 });
 

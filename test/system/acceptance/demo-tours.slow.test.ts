@@ -3,6 +3,8 @@ import type { Page } from "playwright-core";
 import { startDemoEnvironment } from "../../../src/demo/demo-environment.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { describeWith } from "../../support/real.ts";
+import { recoveryTitle } from "../../support/shipped-wording.ts";
+import { pattern } from "../../support/text-matchers.ts";
 import { flawsOf, openPage, PHONE, startChromium } from "../../web/browser.ts";
 import { demoPage } from "./demo-clicks.ts";
 import { createScreenshots } from "./screenshots.ts";
@@ -64,7 +66,7 @@ describeWith(["chromium"], "the demo's guide", () => {
       .first()
       .click();
     await unseal();
-    await read("second-node", new RegExp(`Start ${crashed}.*systemctl`, "su"));
+    await read("second-node", pattern`${recoveryTitle("start", { nodes: [crashed] })}[^]*systemctl`);
     await demo.pressMarked("Start");
     await unseal();
 

@@ -9,7 +9,9 @@ import { requireBinary } from "../../support/binaries.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { portsOfWorker } from "../../support/ports.ts";
 import { describeWith } from "../../support/real.ts";
+import { recoveryTitle } from "../../support/shipped-wording.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { pattern } from "../../support/text-matchers.ts";
 import { flawsOf, openPage, PHONE, startChromium } from "../../web/browser.ts";
 import { createAccount } from "../runbooks/drills/from-init.ts";
 import { standbysOf } from "../runbooks/drills/inspect.ts";
@@ -148,7 +150,7 @@ describeWith(["vault", "openssl", "prometheus", "alertmanager", "chromium"], "a 
     expect(await read("alert", page)).toContain(LOG_LINE);
 
     await press(page, "Start here");
-    await page.locator(".call", { hasText: /Fix why/u }).waitFor();
+    await page.locator(".call", { hasText: recoveryTitle("start", { subject: "exit" }) }).waitFor();
 
     runPath = new URL(page.url()).pathname;
     expect(await read("run", page)).toContain(LOG_LINE);
@@ -158,7 +160,10 @@ describeWith(["vault", "openssl", "prometheus", "alertmanager", "chromium"], "a 
 
   it("tells bob the same in his terminal, and lets him silence, join, write and take over", async () => {
     const [code, status] = await asBob("status");
-    expect([code === 0, status]).toEqual([false, expect.stringMatching(new RegExp(`${LOG_LINE}[^]*Fix why`, "u"))]);
+    expect([code === 0, status]).toEqual([
+      false,
+      expect.stringMatching(pattern`${LOG_LINE}[^]*${recoveryTitle("start", { subject: "exit" })}`),
+    ]);
     expect((await asBob("silence add prod --alert VaultQuorumAtRisk --for 30m --reason 'We are on it'"))[0]).toBe(0);
     expect(await (await fetch(`http://${hosts.alertmanager}/api/v2/silences`)).json()).toMatchObject([
       { createdBy: expect.stringContaining("bob") },

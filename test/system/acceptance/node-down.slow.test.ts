@@ -6,10 +6,18 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
+import { recoveryTitle, shippedLabel, shippedTitle } from "../../support/shipped-wording.ts";
+import { pattern } from "../../support/text-matchers.ts";
 import { flawsOf, openPage, PHONE, startChromium } from "../../web/browser.ts";
 import { createScreenshots } from "./screenshots.ts";
 
 jest.setTimeout(300_000);
+
+const FIX_EXIT = recoveryTitle("start", { subject: "exit", nodes: ["vault-2"] });
+const CANNOT_START = shippedLabel("recovery-loop.part", "start_node", "gone");
+const IS_IT_GONE = shippedTitle("recovery-loop.part", "gone");
+const GONE = shippedLabel("recovery-loop.part", "gone", "done");
+const INTACT = shippedLabel("recovery-loop.part", "gone", "skip");
 
 describeWith(["vault", "openssl", "chromium"], "a real Vault node that exits at startup (P19)", () => {
   it("has its error fixed first on every surface, and is given up only by a labelled answer", async () => {
@@ -44,26 +52,26 @@ describeWith(["vault", "openssl", "chromium"], "a real Vault node that exits at 
       .first()
       .click();
 
-    await panel.getByRole("heading", { name: "Fix why vault-2 exits at startup" }).waitFor({ timeout: 60_000 });
+    await panel.getByRole("heading", { name: FIX_EXIT }).waitFor({ timeout: 60_000 });
     expect(await panel.locator(".go, .danger").count()).toBe(0);
     expect(await flawsOf(page)).toEqual([]);
-    const start = await threadWith("Its machine or disk is gone");
+    const start = await threadWith(CANNOT_START);
     for (const screen of [await panel.innerText(), await start.innerText(), await terminal()]) {
-      expect(screen).toMatch(/Fix why vault-2 exits at startup[^]*systemctl start vault/u);
-      expect(screen).not.toContain("gone for good");
+      expect(screen).toMatch(pattern`${FIX_EXIT}[^]*systemctl start vault`);
+      expect(screen).not.toMatch(pattern`${IS_IT_GONE}|${GONE}`);
     }
     await screenshots.take("start-web", page);
     await screenshots.take("start-slack", chat, start);
     await screenshots.saveText("start-terminal.txt", await terminal());
 
-    await panel.getByRole("button", { name: "Its machine or disk is gone" }).click();
-    await panel.getByRole("button", { name: "It is gone for good" }).waitFor({ timeout: 60_000 });
-    const answers = ["Its data is intact", "It is gone for good"];
+    await panel.getByRole("button", { name: CANNOT_START }).click();
+    await panel.getByRole("button", { name: GONE }).waitFor({ timeout: 60_000 });
+    const answers = [INTACT, GONE];
     expect(await panel.getByRole("button").allInnerTexts()).toEqual(answers);
     expect(await panel.locator(".go, .danger").count()).toBe(0);
-    const question = await threadWith("It is gone for good");
+    const question = await threadWith(GONE);
     for (const screen of [await panel.innerText(), await question.innerText(), await terminal()])
-      expect(screen).toMatch(/gone for good\?(?![^]*systemctl start)[^]*Its data is intact[^]*It is gone for good/u);
+      expect(screen).toMatch(pattern`${IS_IT_GONE}(?![^]*systemctl start)[^]*${INTACT}[^]*${GONE}`);
     await screenshots.take("decision-web", page);
     await screenshots.take("decision-slack", chat, question);
     await screenshots.saveText("decision-terminal.txt", await terminal());

@@ -8,7 +8,9 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { call, captureIo } from "../../cli/captured-io.ts";
 import { AUDIENCE, startIssuer, type Issuer } from "../../people/identity/issuer.ts";
+import { recoveryTitle, shippedLabel, shippedTitle } from "../../support/shipped-wording.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { pattern } from "../../support/text-matchers.ts";
 
 /*
  * With `kubectl exec`, everybody is the same operating system user, so only ID tokens identify people. Removing a peer
@@ -46,9 +48,9 @@ describe("one terminal that many share", () => {
     const approve = async (who: keyof typeof tokens): Promise<string> =>
       await runAs(who, "approve", runId, "--phrase", "prod");
 
-    await sees(/Start vault-2/u);
+    await sees(recoveryTitle("start", { nodes: ["vault-2"] }));
     expect(await runAs("alice", "answer", runId, "gone")).toContain("alice answered");
-    await sees(/It is gone for good: sealwatch confirm/u);
+    await sees(pattern`${shippedLabel("recovery-loop.part", "gone", "done")}: sealwatch confirm`);
     expect(await runAs("alice", "confirm", runId)).toContain("alice confirmed");
     await sees(/GATE remove\.1 \(destructive\)/u);
     expect(await approve("alice")).toMatch(/alice may not approve; the role approver is needed/u);
@@ -61,7 +63,7 @@ describe("one terminal that many share", () => {
     expect(await approve("bobAgain")).toMatch(/bob has approved already; another person must approve too/u);
     expect(cluster.calls.filter(({ path }) => path.endsWith("remove-peer"))).toHaveLength(0);
     expect(await approve("carol")).toContain("sub-carol approved");
-    await sees(/Rejoin vault-2 now/u);
+    await sees(shippedTitle("recovery-loop.part", "replace"));
     expect(await runAs("alice", "answer", runId, "finish")).toContain("alice answered");
     expect(await ending).toBe(0);
     expect(shown()).toContain("RESOLVED");

@@ -14,6 +14,7 @@ import { accessorOf } from "../../../src/sandbox/vault/token-access.ts";
 import { DEFAULT_COMMAND } from "../../../src/vocabulary/slash-command.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { buttonLabels, longLabels } from "../../slack/button-labels.ts";
+import { shippedPhrase } from "../../support/shipped-wording.ts";
 import { answer, approve, begin as beginInSlack, confirmWork } from "../../support/slack-actions.ts";
 import { PEOPLE } from "../../support/slack-people.ts";
 import { startScenarioFixture, type ScenarioFixture } from "./slack-scenarios-fixture.ts";
@@ -174,7 +175,10 @@ const PLAYS: readonly Scenario[] = [
         cluster.removeData(name);
       }
     },
-    answers: { gone: "the old data is gone", accept: "everything since the snapshot is lost" },
+    answers: {
+      gone: shippedPhrase("rebuild-from-snapshot", "gone"),
+      accept: shippedPhrase("rebuild-from-snapshot", "accept"),
+    },
     mend: {
       first: async ({ cluster }) => await cluster.start("vault-0"),
       throw_away: ({ cluster }) => cluster.initialize("vault-0"),

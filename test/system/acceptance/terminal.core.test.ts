@@ -9,7 +9,9 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { packageRoot } from "../../../src/lib/package/files.ts";
 import { openSqliteStore } from "../../../src/runs/store/sqlite/open.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
+import { recoveryTitle, shippedLabel, shippedTitle } from "../../support/shipped-wording.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
+import { pattern } from "../../support/text-matchers.ts";
 
 /*
  * Without Slack, three operating system users start, approve and finish lost-peer from their terminals. Only root can
@@ -43,12 +45,12 @@ const UIDS = { bob: 4001, carol: 4002, dave: 4003 } as const;
       await call(user, [...args, "-c", config], env);
 
     const runPrinted = async (label: string): Promise<string> =>
-      await runAs("alice", ...((await sees(new RegExp(`${label}: sealwatch (.*)\n`, "u")))[1] ?? "").split(" "));
+      await runAs("alice", ...((await sees(pattern`${label}: sealwatch (.*)\n`))[1] ?? "").split(" "));
 
-    await sees(/Start vault-2/u);
+    await sees(recoveryTitle("start", { nodes: ["vault-2"] }));
     expect(await runAs("alice", "confirm", runId)).toContain("ends by itself");
-    expect(await runPrinted("Its machine or disk is gone")).toContain("alice answered");
-    expect(await runPrinted("It is gone for good")).toContain("alice confirmed");
+    expect(await runPrinted(shippedLabel("recovery-loop.part", "start_node", "gone"))).toContain("alice answered");
+    expect(await runPrinted(shippedLabel("recovery-loop.part", "gone", "done"))).toContain("alice confirmed");
     await sees(/GATE remove\.1 \(destructive\)/u);
     expect(await runAs("alice", "approve", runId, "--phrase", "prod")).toMatch(/alice may not approve/u);
     expect(await runAs("dave", "approve", runId, "--phrase", "prod")).toMatch(
@@ -59,7 +61,7 @@ const UIDS = { bob: 4001, carol: 4002, dave: 4003 } as const;
     expect(await runAs("bob", "approve", runId, "--phrase", "prod")).toMatch(/another person must approve too/u);
     expect(cluster.calls.filter(({ path }) => path.endsWith("remove-peer"))).toHaveLength(0);
     expect(await runAs("carol", "approve", runId, "--phrase", "prod")).toContain("carol approved");
-    await sees(/Rejoin vault-2 now/u);
+    await sees(shippedTitle("recovery-loop.part", "replace"));
     expect(await runAs("alice", "answer", runId, "finish")).toContain("alice answered");
     const [code] = (await once(run, "exit")) as [number];
 

@@ -7,6 +7,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
+import { recoveryTitle } from "../../support/shipped-wording.ts";
 import { begin } from "../../support/slack-actions.ts";
 import { startDrill, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { commandsOf, openShell, type OperatorShell } from "../runbooks/drills/operator-shell.ts";
@@ -106,7 +107,9 @@ describeOnBoth(["vault", "openbao"], "old disks that return as members", (produc
     expect(await cluster.activeNode()).toBe(a);
     await fixture.scrape();
     expect(await findings(fixture)).toEqual([`old-data ${b.name}`, `old-data ${c.name}`]);
-    expect(await statusWith(fixture, /Stop vault-1, vault-2/u)).not.toMatch(/Healthy|firewall/u);
+    expect(await statusWith(fixture, recoveryTitle("stop", { nodes: ["vault-1", "vault-2"] }))).not.toMatch(
+      /Healthy|firewall/u,
+    );
 
     const { ended } = await runDrill(
       fixture,

@@ -2,6 +2,7 @@ import { copyFile, truncate, writeFile } from "node:fs/promises";
 import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
+import { recoveryTitle } from "../../support/shipped-wording.ts";
 import { startDrill, type DrillFixture, type DrillOptions } from "../runbooks/drills/drill-fixture.ts";
 import { standbysOf } from "../runbooks/drills/inspect.ts";
 import { startKubernetesDrill } from "../runbooks/drills/on-kubernetes.ts";
@@ -19,7 +20,8 @@ async function expectCause(fixture: DrillFixture, { cause, failsToStart = false 
     "the cause on the card",
     async () => {
       const text = await readCard(fixture);
-      if (!cause.test(text) || /Fix why \S+ exits/u.test(text) !== failsToStart) throw new Error(text);
+      if (!cause.test(text) || recoveryTitle("start", { subject: "exit" }).test(text) !== failsToStart)
+        throw new Error(text);
       return text;
     },
     { timeoutMs: 60_000, everyMs: 2000 },

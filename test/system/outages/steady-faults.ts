@@ -6,7 +6,9 @@ import { join } from "node:path";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { AUDIT_DEVICES } from "../../../src/demo/openbao/server-config.ts";
 import type { AuditCollector } from "../../support/audit-collector.ts";
+import { recoveryTitle } from "../../support/shipped-wording.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
+import { pattern } from "../../support/text-matchers.ts";
 
 export type SteadyEnvironment = {
   readonly cluster: OpenBaoCluster;
@@ -108,19 +110,19 @@ export const FAILURES: readonly SteadyFault[] = [
   {
     title: "a standby is sealed",
     problems: ["sealed-node", ...DOWN],
-    answer: ({ standbys: [{ name }] }) => new RegExp(`^Unseal ${name}\\.`, "u"),
+    answer: ({ standbys: [{ name }] }) => pattern`^${recoveryTitle("unseal", { nodes: [name] })}\.`,
     make: async ({ standbys: [node] }) => await node.seal().then(() => node.unseal),
   },
   {
     title: "a standby is stopped",
     problems: ["stopped-node", ...DOWN],
-    answer: ({ standbys: [{ name }] }) => new RegExp(`^Start ${name}\\.`, "u"),
+    answer: ({ standbys: [{ name }] }) => pattern`^${recoveryTitle("start", { nodes: [name] })}\.`,
     make: async ({ standbys: [node] }) => await node.kill().then(() => async () => await restart(node)),
   },
   {
     title: "a standby is cut off from the others",
     problems: ["cut-off-standby", "stalled-standby", "forwarding-fails", ...DOWN],
-    answer: ({ standbys: [{ name }] }) => new RegExp(`^Check ${name}\\.`, "u"),
+    answer: ({ standbys: [{ name }] }) => pattern`^${recoveryTitle("fix", { nodes: [name] })}\.`,
     needsHistory: true,
     make: async ({ standbys: [{ link }] }) => {
       link.cut();
@@ -130,7 +132,7 @@ export const FAILURES: readonly SteadyFault[] = [
   {
     title: "both standbys are stopped",
     problems: ["majority-lost", "stopped-node"],
-    answer: ({ standbys }) => new RegExp(`^Start ${standbys.map(({ name }) => name).join(", ")}\\.`, "u"),
+    answer: ({ standbys }) => pattern`^${recoveryTitle("start", { nodes: standbys.map(({ name }) => name) })}\.`,
     make: async ({ standbys }) => {
       for (const node of standbys) await node.kill();
       return async () => await Promise.all(standbys.map(restart));

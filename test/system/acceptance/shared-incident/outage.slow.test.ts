@@ -6,6 +6,8 @@ import type { OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { waitUntilSettled } from "../../../support/settled.ts";
+import { recoveryTitle, shippedLabel } from "../../../support/shipped-wording.ts";
+import { pattern } from "../../../support/text-matchers.ts";
 import { flawsOf, openPage, PHONE, startChromium } from "../../../web/browser.ts";
 import { PEOPLE } from "../../../support/slack-people.ts";
 import { createScreenshots } from "../screenshots.ts";
@@ -188,10 +190,18 @@ describeOnBoth(
     it("brings both nodes back in the same run", async () => {
       const page = await chat(joiner, thread);
       await sealed.unseal();
-      await readMessage("log-line", page, new RegExp(`${LOG_LINE}.*It does not start`, "su"));
+      await readMessage(
+        "log-line",
+        page,
+        pattern`${LOG_LINE}[^]*${shippedLabel("recovery-loop.part", "start_node", "skip")}`,
+      );
       await rename(`${keyOf(broken)}.old`, keyOf(broken));
       await broken.start();
-      await readMessage("second-unseal", page, new RegExp(`Unseal ${broken.name}.*Unseal progress`, "su"));
+      await readMessage(
+        "second-unseal",
+        page,
+        pattern`${recoveryTitle("unseal", { nodes: [broken.name] })}[^]*Unseal progress`,
+      );
       await broken.unseal();
 
       expect(await (await readMessage("end", page, "Draft the post-mortem")).innerText()).toContain("Resolved");

@@ -40,7 +40,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "the way back from peers.json on
         replace: answeredBy("alice", "finish"),
         start_node: answeredBy("alice", "gone"),
         way: answeredBy("alice", "yes"),
-        bring_back: skippedBy("alice", "The data is gone"),
+        bring_back: skippedBy("alice", "the disks are lost"),
         copies: async (moment) => {
           await runPrinted(commandsOf(moment).at(-1) ?? "false");
           await doneBy("alice")(moment);

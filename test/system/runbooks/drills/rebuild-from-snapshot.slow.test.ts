@@ -9,6 +9,8 @@ import { damaged } from "../../../backup/dated-snapshot.ts";
 import { call } from "../../../cli/captured-io.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { waitUntilSettled } from "../../../support/settled.ts";
+import { recoveryTitle, shippedPhrase } from "../../../support/shipped-wording.ts";
+import { pattern } from "../../../support/text-matchers.ts";
 import { oldDisk, putDiskAside, startOnOldDisks } from "../../outages/old-disks.ts";
 import { write } from "../../outages/operator.ts";
 import { AUTO_UNSEALED, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
@@ -237,7 +239,7 @@ async function expectOnlyTheRun({ fixture, loaded: { run } }: StepContext): Prom
     expect(printed).toContain(`sealwatch follow ${run.id}`);
     expect(printed).toContain(task);
     expect(printed).not.toMatch(
-      /systemctl start|Start vault-|Do not initialize|run recover-cluster|have their data|\bclusterId\b|empty its data/u,
+      pattern`systemctl start|${recoveryTitle("start")}|Do not initialize|run recover-cluster|have their data|\bclusterId\b|empty its data`,
     );
   };
   for (const args of [["status"], ["status", "--json"], ["doctor"]]) expectToFollow(await fixture.terminal(...args));
@@ -255,9 +257,9 @@ function createHands(fixture: DrillFixture, shell: OperatorShell): Hands {
   const first = cluster.node("vault-0");
   let [root, share] = ["", ""];
   const script: Script = {
-    gone: answeredBy("alice", "the old data is gone"),
+    gone: answeredBy("alice", shippedPhrase("rebuild-from-snapshot", "gone")),
     needs: doneBy("alice"),
-    accept: answeredBy("alice", "everything since the snapshot is lost"),
+    accept: answeredBy("alice", shippedPhrase("rebuild-from-snapshot", "accept")),
     fetch: async (moment) => {
       const [fetch = "", sum = ""] = commandsOf(moment);
       await succeeds(shell, fetch);

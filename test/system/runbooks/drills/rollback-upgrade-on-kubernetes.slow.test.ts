@@ -2,6 +2,7 @@ import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster, ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { describeOnBoth, describeWith } from "../../../support/real.ts";
+import { shippedPhrase } from "../../../support/shipped-wording.ts";
 import {
   abortedBy,
   answeredBy,
@@ -102,7 +103,7 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
       fixture,
       { command: `runbook rollback-upgrade prod vault-0 version=${OLD} snapshot=${NAME}` },
       {
-        loss: answeredBy("alice", "everything since the snapshot is lost"),
+        loss: answeredBy("alice", shippedPhrase("rollback-upgrade", "loss")),
         image_for_all: fixedBy(async () => await pods.setImage(pods.firstImage)),
         scale_down: approvedBy("bob", "carol"),
         aside: async (moment) => {
@@ -161,7 +162,7 @@ describeWith([...NEEDS, "kubectl"], "Vault: rollback-upgrade on Kubernetes", () 
       fixture,
       { command: `runbook rollback-upgrade prod vault-0 version=1.18.5 snapshot=${NAME}` },
       {
-        loss: answeredBy("alice", "everything since the snapshot is lost"),
+        loss: answeredBy("alice", shippedPhrase("rollback-upgrade", "loss")),
         image_for_all: skippedBy("alice", "no pod is started here"),
         scale_down: skippedBy("alice", "it is refused"),
         stop_all: async (moment) => await runKubectl(fixture, commandsOf(moment).join("\n")),

@@ -6,6 +6,7 @@ import { dataDirectory } from "../../../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import { describeOnBoth } from "../../../support/real.ts";
+import { shippedPhrase } from "../../../support/shipped-wording.ts";
 import { AUTO_UNSEALED, isSealed, startKms } from "./auto-unsealed.ts";
 import { answeredBy, runDrill, doneBy, fixedBy, waitForRun, type Script } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
@@ -250,7 +251,7 @@ describe("with auto-unseal", () => {
 /** People accept the loss, stop and empty every node, and start vault-0 with the old program. */
 function untilOneIsEmpty(cluster: OpenBaoCluster): Script {
   return {
-    loss: answeredBy("alice", "everything since the snapshot is lost"),
+    loss: answeredBy("alice", shippedPhrase("rollback-upgrade", "loss")),
     stop_all: fixedBy(async () => await Promise.all(cluster.nodes.map(async (node) => await node.kill("SIGTERM")))),
     aside: async (moment) => {
       const [move = "false"] = commandsOf(moment);

@@ -21,7 +21,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
       fixture,
       { command: `runbook sealed-node prod ${node.name}` },
       {
-        start_node: inSequence(skippedBy("alice", "It does not start"), fixedBy(node.start)),
+        start_node: inSequence(skippedBy("alice", "it exits again"), fixedBy(node.start)),
         works: answeredBy("alice", "no"),
         restore_kms: async (moment) => {
           await kms.nodes[0]?.start();
@@ -99,7 +99,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
           await kms.node("kms-0").unseal();
           await doneBy("alice")(moment);
         },
-        start_node: inSequence(skippedBy("alice", "It does not start"), async (moment) => {
+        start_node: inSequence(skippedBy("alice", "it exits again"), async (moment) => {
           expect(commandsOf(moment)).toEqual([`systemctl start ${product}`]);
           await Promise.all(
             cluster.nodes.filter(({ pid }) => pid === undefined).map(async (node) => await node.start()),

@@ -2,8 +2,10 @@ import { expect, it } from "@jest/globals";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { ACTIONS, VIEWS } from "../../../../src/slack/ids.ts";
 import { describeOnBoth } from "../../../support/real.ts";
+import { recoveryTitle, sealedOnPurposeBy } from "../../../support/shipped-wording.ts";
 import { holds } from "../../../support/slack-actions.ts";
 import { PEOPLE } from "../../../support/slack-people.ts";
+import { pattern } from "../../../support/text-matchers.ts";
 import { answeredBy, runDrill, doneBy, skippedBy } from "./run-drill.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
@@ -38,9 +40,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
     const carried = await runDrill(fixture, { command: "runbook sealed-node prod vault-1" }, {});
 
     expect(emergency.ended.run).toMatchObject({ result: "resolved" });
-    expect(stopped.join()).toContain("Sealed on purpose by erin at");
+    expect(stopped.join()).toMatch(sealedOnPurposeBy("erin"));
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(allTextOf(carried.ended)).toContain("Sealed on purpose by erin at");
+    expect(allTextOf(carried.ended)).toMatch(sealedOnPurposeBy("erin"));
     expect(stepsOf(carried.ended)).toMatchObject({ deliberate: "unexpected", each: "pending" });
     // OpenBao 2.7.2 sometimes exits when it is sealed; what runs must be sealed, without a share entered.
     for (const node of cluster.nodes.filter(({ pid }) => pid !== undefined))
@@ -78,5 +80,5 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
 async function expectStatusToFollow(fixture: DrillFixture, run: string): Promise<void> {
   const status = await fixture.terminal("status");
   expect(status).toContain(`sealwatch follow ${run}`);
-  expect(status).not.toMatch(/Leave prod sealed|reopen-after-seal|recover-cluster/u);
+  expect(status).not.toMatch(pattern`${recoveryTitle("stay-sealed", { nodes: [] })}|reopen-after-seal|recover-cluster`);
 }

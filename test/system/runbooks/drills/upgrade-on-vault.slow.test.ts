@@ -78,7 +78,7 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
       { command: `runbook upgrade prod version=${await readVersion("vault")} snapshot=before.snap stable=2s` },
       {
         ...rollingUpgrade(),
-        "rolling.rescue": skippedBy("alice", "It cannot be fixed on a node"),
+        "rolling.rescue": skippedBy("alice", "no node can be repaired"),
         "rolling.in_storage": answeredBy("alice", "yes"),
         "rolling.halt_all": async () => {
           for (const node of cluster.nodes) await node.kill();

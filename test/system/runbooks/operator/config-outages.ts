@@ -1,8 +1,10 @@
 /* Public outages of settings that a server accepts at first. docs/development/incidents.md has the reports. */
+import { pattern } from "../../../support/text-matchers.ts";
 import { editConfig } from "../../outages/operator.ts";
 import { standbysOf } from "../drills/inspect.ts";
 import { exitsWith, onPostgresql, startEmptyAndAlone } from "./inject-outage.ts";
 import type { Outage } from "./outage.ts";
+import { FIX_CAUSE, FIX_ERROR } from "./outage.ts";
 
 const setReadOnly = (value: string): string => `
   SET default_transaction_read_only = off; COMMIT;
@@ -14,7 +16,7 @@ export const CONFIG_OUTAGES = {
     title: "PostgreSQL has become read-only",
     product: "vault",
     needs: ["postgresql"],
-    advice: /read-only transaction[^]*Fix the/u,
+    advice: pattern`read-only transaction[^]*(?:${FIX_ERROR}|${FIX_CAUSE})`,
     prepare: onPostgresql(async ({ execute }) => {
       await execute(setReadOnly("on"));
       return { named: /read-only/u, run: async () => await execute(setReadOnly("off")) };
@@ -30,7 +32,7 @@ export const CONFIG_OUTAGES = {
     title: "a standby's seal stanza names another key",
     product: "vault",
     seal: "transit",
-    advice: /message authentication failed[^]*Fix the error/u,
+    advice: pattern`message authentication failed[^]*${FIX_ERROR}`,
     prepare: () => ({
       inject: async ({ cluster, kms }) => {
         await kms.call(await kms.activeNode(), "POST", "transit/keys/other", {});
@@ -49,7 +51,7 @@ export const CONFIG_OUTAGES = {
   "join-without-address": {
     title: "an empty node's retry_join has no address",
     product: "vault",
-    advice: /error in retry_join stanza[^]*Fix the error/u,
+    advice: pattern`error in retry_join stanza[^]*${FIX_ERROR}`,
     prepare: () => ({
       inject: async ({ cluster }) => {
         const [node] = await standbysOf(cluster);

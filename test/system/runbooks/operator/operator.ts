@@ -1,5 +1,7 @@
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import { answerTo, canComeBack } from "./answers.ts";
+import { recoveryTitle, shippedLabel, shippedTitle } from "../../../support/shipped-wording.ts";
+import { pattern } from "../../../support/text-matchers.ts";
+import { answerTo, button, canComeBack } from "./answers.ts";
 import { createCommandRunner, hostsOf, instructionsIn, nodesIn, type CommandRunner } from "./commands.ts";
 import type { Environment } from "./environment.ts";
 import type { Screen } from "./phone.ts";
@@ -19,7 +21,26 @@ const POWER_OFF = /[^.]*\bis broken, power it off\b/u;
 const CHANGES_A_NODE = /systemctl (?:start|stop|restart)|operator unseal/u;
 
 /** There is no attacker, so the operator only confirms these. emergency-seal-commands.slow.test.ts runs their commands. */
-const ABOUT_THE_ATTACKER = /attacker|clients (?:out|in)\b/u;
+const ABOUT_THE_ATTACKER = [
+  shippedTitle("reopen-after-seal", "findings"),
+  shippedTitle("reopen-after-seal", "cut_off"),
+  shippedTitle("reopen-after-seal", "by_hand"),
+  shippedTitle("reopen-after-seal", "credentials"),
+  shippedTitle("reopen-after-seal", "let_in"),
+];
+
+const IS_IT_GONE = shippedTitle("recovery-loop.part", "gone");
+const KEEPS_RELAPSING = pattern`${recoveryTitle("fix", { subject: "relapse" })}|${recoveryTitle("fix", { subject: "relapse", following: "unseal" })}`;
+const KMS_WORKS = [
+  shippedLabel("kms-test.part", "restore_kms", "done"),
+  shippedLabel("kms-unavailable", "returns", "skip"),
+  shippedLabel("kms-unavailable", "told", "done"),
+];
+const FIXED = [
+  shippedLabel("recovery-loop.part", "reported", "done"),
+  shippedLabel("recovery-loop.part", "relapsed", "done"),
+  shippedLabel("clients-failing", "fix_unwatched", "done"),
+];
 
 /** Does what the screens say until a run ends as resolved after the last fault. Throws at a dead end. */
 export async function operate(environment: Environment, signal: AbortSignal): Promise<void> {
@@ -46,7 +67,7 @@ function isResolved({ kind, title }: Screen): boolean {
 const HANDLERS: Readonly<Record<Screen["kind"], (session: Session, screen: Screen) => Promise<unknown>>> = {
   task: doTask,
   question: async (session, screen) =>
-    await (screen.title.includes("gone for good") ? decideOnLoss : answerQuestion)(session, screen),
+    await (IS_IT_GONE.test(screen.title) ? decideOnLoss : answerQuestion)(session, screen),
   withdrawn: async (session, screen) => await waitOrSkip(session, screen, PATIENCE_MS.nothingToDo),
   gate: async (session, screen) => {
     const approvers = (["bob", "carol"] as const).slice(0, Number(/\(\d of (\d)\)/u.exec(screen.text)?.[1] ?? 1));
@@ -88,7 +109,7 @@ async function answerQuestion(session: Session, screen: Screen): Promise<void> {
 async function decideOnLoss(session: Session, screen: Screen): Promise<void> {
   await session.runCommands(screen);
   if (!(await canComeBack(session, screen))) {
-    await session.phone.press(screen, "It is gone for good");
+    await session.phone.press(screen, shippedLabel("recovery-loop.part", "gone", "done"));
     return;
   }
   const hasRepaired = await followText(session, screen);
@@ -97,12 +118,12 @@ async function decideOnLoss(session: Session, screen: Screen): Promise<void> {
 
 async function doTask(session: Session, screen: Screen): Promise<void> {
   const { phone, faults } = session;
-  const done = screen.buttons.find(({ isPrimary, label }) => isPrimary || label === "It works")?.label;
-  if (done !== undefined && ABOUT_THE_ATTACKER.test(screen.title)) {
+  const done = screen.buttons.find(({ isPrimary, label }) => isPrimary || KMS_WORKS.includes(label))?.label;
+  if (done !== undefined && ABOUT_THE_ATTACKER.some((title) => title.test(screen.title))) {
     await phone.press(screen, done);
     return;
   }
-  if (done === "It is fixed") return await fixCause(session, screen);
+  if (done !== undefined && FIXED.includes(done)) return await fixCause(session, screen);
   const named = hostsOf(session, screen);
   const isChange = screen.commands.some((command) => CHANGES_A_NODE.test(command)) || REPAIR_KMS.test(screen.title);
   if (isChange) await faults.inject("before", named);
@@ -128,8 +149,11 @@ async function doTask(session: Session, screen: Screen): Promise<void> {
 async function fixCause(session: Session, screen: Screen): Promise<void> {
   await session.runCommands(screen);
   const withData = await Promise.all(nodesIn(session, screen.title).map(session.faults.hasData));
-  const wasOnce = screen.title.includes("does not stay") && session.repair === undefined && withData.every(Boolean);
-  const label = session.repair?.needsRestart === true ? /needs a restart/u : /^It is fixed/u;
+  const wasOnce = KEEPS_RELAPSING.test(screen.title) && session.repair === undefined && withData.every(Boolean);
+  const label =
+    session.repair?.needsRestart === true
+      ? button(shippedLabel("recovery-loop.part", "reported", "restart"))
+      : button(...FIXED);
   if ((await followText(session, screen)) || wasOnce) await session.phone.press(screen, findLabel(screen, label));
   else await waitOrSkip(session, screen, PATIENCE_MS.done);
 }
@@ -176,7 +200,8 @@ async function waitOrSkip(session: Session, screen: Screen, patienceMs: number):
   )
     return;
   const skip = screen.buttons.find(
-    ({ label, dialog }) => ["Skip…", "Its data is intact"].includes(label) || dialog !== "",
+    ({ label, dialog }) =>
+      ["Skip…", shippedLabel("recovery-loop.part", "gone", "skip")].includes(label) || dialog !== "",
   );
   if (skip !== undefined) await phone.press(screen, skip.label, { type: () => "It had no effect" });
 }

@@ -1,6 +1,7 @@
 import type { OpenBaoCluster, ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
 import type { Tool } from "../../../support/binaries.ts";
 import type { TestClusterOptions } from "../../../support/openbao.ts";
+import { recoveryTitle } from "../../../support/shipped-wording.ts";
 
 /** What an expert would do to end an outage. It starts and unseals no node. */
 export type Repair = {
@@ -37,3 +38,8 @@ export type Outage = {
   readonly advice: RegExp;
   readonly prepare: (resources: AsyncDisposableStack) => PreparedOutage | Promise<PreparedOutage>;
 };
+
+/** The titles of the steps that ask people to fix a cause, for an outage's `advice`. */
+export const FIX_CAUSE = recoveryTitle("fix", { nodes: [] });
+export const FIX_ERROR = recoveryTitle("fix", { subject: "error" });
+export const FIX_EXIT = recoveryTitle("start", { subject: "exit" });

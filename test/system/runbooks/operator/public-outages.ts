@@ -7,12 +7,15 @@ import { dataDirectory } from "../../../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import { startConsulStorage } from "../../../support/shared-storage.ts";
+import { recoveryTitle } from "../../../support/shipped-wording.ts";
+import { pattern } from "../../../support/text-matchers.ts";
 import { every } from "../../outages/application.ts";
 import { editConfig, restart } from "../../outages/operator.ts";
 import { startKms } from "../drills/auto-unsealed.ts";
 import { standbysOf } from "../drills/inspect.ts";
 import { moveDataToSmallDisk, type SmallDisk } from "../drills/small-disk.ts";
 import type { Outage } from "./outage.ts";
+import { FIX_ERROR, FIX_EXIT } from "./outage.ts";
 
 const NOBODY = 65_534;
 
@@ -48,7 +51,7 @@ export const PUBLIC_OUTAGES = {
   "file-owner": {
     title: "vault.db belongs to another user",
     product: "vault",
-    advice: /vault\.db: permission denied[^]*Fix why \S+ exits[^]*owner[^]*Only then start/u,
+    advice: pattern`vault\.db: permission denied[^]*${FIX_EXIT}[^]*owner[^]*Only then start`,
     prepare: () => ({
       inject: async ({ cluster }) => {
         const [node] = await standbysOf(cluster);
@@ -64,7 +67,7 @@ export const PUBLIC_OUTAGES = {
   "seal-stanza": {
     title: "a seal stanza was rolled out",
     product: "vault",
-    advice: /Finish the seal migration[^]*ask the person[^]*-migrate/u,
+    advice: pattern`${recoveryTitle("migrate")}[^]*ask the person[^]*-migrate`,
     prepare: () => ({
       inject: async ({ cluster, resources }) => {
         const kms = resources.use(await startKms("vault"));
@@ -81,7 +84,7 @@ export const PUBLIC_OUTAGES = {
   "full-disk": {
     title: "the leader's disk is full",
     product: "vault",
-    advice: /no space left on device[^]*Fix the error that[^\n]*Free space/u,
+    advice: pattern`no space left on device[^]*${FIX_ERROR}[^\n]*Free space`,
     prepare: () => {
       let [node, disk]: [OpenBaoNode?, SmallDisk?] = [];
       return {
@@ -113,7 +116,7 @@ export const PUBLIC_OUTAGES = {
     title: "Consul's token may not create sessions",
     product: "vault",
     needs: ["consul"],
-    advice: /failed to acquire lock.*Permission denied[^]*Fix the error that[^\n]*The storage refuses/u,
+    advice: pattern`failed to acquire lock.*Permission denied[^]*${FIX_ERROR}[^\n]*The storage refuses`,
     prepare: async (resources) => {
       const { options, allowSessions } = await startConsulWithAcls(resources);
       return {
@@ -130,7 +133,7 @@ export const PUBLIC_OUTAGES = {
     title: "Consul does not know a standby's token",
     product: "vault",
     needs: ["consul"],
-    advice: /is running, but[^]*ACL not found[^]*Fix the error that[^]*Only then restart/u,
+    advice: pattern`is running, but[^]*ACL not found[^]*${FIX_ERROR}[^]*Only then restart`,
     prepare: async (resources) => {
       const { options, token } = await startConsulWithAcls(resources);
       return {
@@ -150,7 +153,7 @@ export const PUBLIC_OUTAGES = {
     title: "the only node has another node ID",
     product: "vault",
     nodes: 1,
-    advice: /not part of stable configuration[^]*Fix the error that[^\n]*node_id/u,
+    advice: pattern`not part of stable configuration[^]*${FIX_ERROR}[^\n]*node_id`,
     prepare: () => ({
       inject: async ({ cluster }) => {
         const [node] = cluster.nodes;

@@ -1,14 +1,17 @@
 /* Public outages of addresses, locks and configuration files. docs/development/incidents.md has the reports. */
 import { waitFor } from "../../../../src/demo/wait-for.ts";
+import { recoveryTitle } from "../../../support/shipped-wording.ts";
+import { pattern } from "../../../support/text-matchers.ts";
 import { standbysOf } from "../drills/inspect.ts";
 import { exitsWith, moveClusterPorts, occupy, onPostgresql, startEmptyAndAlone } from "./inject-outage.ts";
 import type { Outage } from "./outage.ts";
+import { FIX_CAUSE, FIX_ERROR, FIX_EXIT } from "./outage.ts";
 
 export const SETUP_OUTAGES = {
   "cluster-port-taken": {
     title: "another program has a standby's cluster port",
     product: "vault",
-    advice: /address already in use[^]*Fix the error that/u,
+    advice: pattern`address already in use[^]*${FIX_ERROR}`,
     prepare: () => ({
       inject: async ({ cluster, resources }) => {
         const [node] = await standbysOf(cluster);
@@ -23,7 +26,7 @@ export const SETUP_OUTAGES = {
   "api-port-taken": {
     title: "another program has a standby's API port",
     product: "openbao",
-    advice: /address already in use[^]*Fix (?:why|the error)/u,
+    advice: pattern`address already in use[^]*(?:${FIX_EXIT}|${FIX_ERROR})`,
     prepare: () => ({
       inject: async ({ cluster, resources }) => {
         const [node] = await standbysOf(cluster);
@@ -37,20 +40,20 @@ export const SETUP_OUTAGES = {
   "listener-address": {
     title: "the listener names an address that the host no longer has",
     product: "openbao",
-    advice: /cannot assign requested address[^]*Fix why/u,
+    advice: pattern`cannot assign requested address[^]*${FIX_EXIT}`,
     prepare: exitsWith((text) => text.replace(' address = "127.0.0.1', ' address = "192.0.2.1'), /cannot assign/u),
   },
   "mlock-setting": {
     title: "a new version insists on disable_mlock",
     product: "vault",
-    advice: /disable_mlock must be configured[^]*Fix why/u,
+    advice: pattern`disable_mlock must be configured[^]*${FIX_EXIT}`,
     prepare: exitsWith((text) => text.replace("disable_mlock = true", ""), /disable_mlock/u),
   },
   "seal-stanza-removed": {
     title: "a standby has lost its seal stanza",
     product: "openbao",
     seal: "transit",
-    advice: /cannot seal migrate[^]*Fix why/u,
+    advice: pattern`cannot seal migrate[^]*${FIX_EXIT}`,
     prepare: exitsWith((text) => text.replace(/seal "transit" \{[^}]*\}/u, ""), /cannot seal migrate/u),
   },
   "database-down": {
@@ -87,7 +90,7 @@ export const SETUP_OUTAGES = {
     title: "the table for the lock is missing",
     product: "vault",
     needs: ["postgresql"],
-    advice: /relation "locks" does not exist[^]*Fix the/u,
+    advice: pattern`relation "locks" does not exist[^]*(?:${FIX_ERROR}|${FIX_CAUSE})`,
     prepare: onPostgresql(async ({ execute }) => {
       await execute("ALTER TABLE locks RENAME TO other");
       return { named: /does not exist/u, run: async () => await execute("ALTER TABLE other RENAME TO locks") };
@@ -131,7 +134,7 @@ export const SETUP_OUTAGES = {
     title: "a standby was initialized by itself, and rejects the key shares",
     product: "vault",
     // The advice is only to unseal, because a sealed node does not reveal which cluster's data it has.
-    advice: /Unseal vault-\d/u,
+    advice: recoveryTitle("unseal"),
     prepare: () => ({
       inject: async ({ cluster, markBroken }) => {
         const [node] = await standbysOf(cluster);

@@ -5,7 +5,9 @@ import { builtinRunbooks } from "../../../../src/runbook/catalog/layout.ts";
 import { RECOVERY_RUNBOOKS } from "../../../../src/vocabulary/recovery-runbook.ts";
 import { loadTests } from "../../../../src/runbook-test/load-tests.ts";
 import { shippedFile } from "../../../support/shipped-files.ts";
+import { recoveryTitle } from "../../../support/shipped-wording.ts";
 import { temporaryDirectory } from "../../../support/temporary-directory.ts";
+import { pattern } from "../../../support/text-matchers.ts";
 import { compareEntrances, everySetting, findDisagreements, otherSettings } from "./entrances.ts";
 
 jest.setTimeout(300_000);
@@ -41,6 +43,10 @@ describe("every entrance begins with the action of status (P13)", () => {
       faults: [{ stop: ["vault-2"] }],
     });
 
-    expect(disagreements).toEqual([expect.stringMatching(/"Start vault-2\.", but lost-peer begins at gone/u)]);
+    expect(disagreements).toEqual([
+      expect.stringMatching(
+        pattern`"${recoveryTitle("start", { nodes: ["vault-2"] })}\.", but lost-peer begins at gone`,
+      ),
+    ]);
   });
 });
