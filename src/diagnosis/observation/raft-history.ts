@@ -8,7 +8,7 @@ import type { NodeView } from "./observation.ts";
 import { Disk, diskOf, replaceDisk, updateDisks } from "./raft-disks.ts";
 import { activeSince, LeaderPosition, newestIndex, soleLeader, termOf, type RaftObservation } from "./raft-leader.ts";
 import { findRestore } from "./raft-restore.ts";
-import { findRollback, isHolderInCharge, updateRollback, Rollback } from "./raft-rollback.ts";
+import { findRollback, leadsWithNewerData, updateRollback, Rollback } from "./raft-rollback.ts";
 import { Fork } from "./raft-start.ts";
 
 const NonMember = z.object({
@@ -53,38 +53,42 @@ const MAX_NON_MEMBERS = 50;
 /** Adds one observation to the history in `state.last`. */
 export function updateRaftHistory(state: HistoryInput): RaftHistory {
   const stored = state.formerId === undefined ? state.last.raftHistory?.value : undefined;
-  const before = stored ?? firstHistory(state);
-  if (before.rollback !== undefined) return followRollback(state, before, before.rollback);
-  if (wasUndone(state, before)) return { trackedSince: before.trackedSince, members: [], nonMembers: [] };
-  const restore = findRestore(state, before);
-  const base = restore === undefined ? before : { ...before, ...restore, leader: undefined };
-  const history = { ...base, disks: updateDisks(state, base) };
-  const rollback = findRollback(state, history, base);
-  return rollback === undefined ? withLeader(history, state) : followRollback(state, history, rollback);
-}
-
-/** While a rollback lasts, the history keeps what the last rightful leader reported. */
-function followRollback(state: HistoryInput, before: RaftHistory, suspected: Rollback): RaftHistory {
-  const rollback = updateRollback(state, suspected);
-  if (rollback !== undefined) {
-    const others = rollback.staleNodes.filter((node) => before.nonMembers.every(({ name }) => name !== node));
-    return { ...before, rollback, nonMembers: [...before.nonMembers, ...others.map((name) => ({ name }))] };
-  }
-  if (before.rollback === undefined) return withLeader(before, state);
-  // If the owner has chosen the other side's data, nothing that was known of the disks applies any more.
-  const isHolderKept = isHolderInCharge(state, suspected);
-  const disks = (isHolderKept ? (before.disks ?? []) : []).map((disk) => {
-    if (!suspected.staleNodes.includes(disk.name)) return { ...disk, index: 0 };
-    return memberOf(state, disk.name) === undefined ? replaceDisk(disk) : { ...disk, staleSince: suspected.at };
-  });
-  const history = { ...before, disks, fork: isHolderKept ? before.fork : undefined, leader: undefined };
-  return withLeader({ ...history, disks: updateDisks(state, history), rollback }, state);
+  const previous = stored ?? initialHistory(state);
+  if (previous.rollback !== undefined) return trackRollback(state, previous, previous.rollback);
+  if (wasRecoveryUndone(state, previous)) return { trackedSince: previous.trackedSince, members: [], nonMembers: [] };
+  const restore = findRestore(state, previous);
+  const afterRestore = restore === undefined ? previous : { ...previous, ...restore, leader: undefined };
+  const history = { ...afterRestore, disks: updateDisks(state, afterRestore) };
+  const rollback = findRollback(state, history, afterRestore);
+  return rollback === undefined ? recordLeader(history, state) : trackRollback(state, history, rollback);
 }
 
 /**
- * Detects that a recovery was undone: the last leader runs on an older copy of its data, and needs its old peers again.
+ * While the cluster runs on old data, the history keeps what the last leader before the rollback reported. When people
+ * have resolved the rollback, the history follows the leader again.
  */
-function wasUndone({ leaderStatus, nodes }: HistoryInput, history: RaftHistory): boolean {
+function trackRollback(state: HistoryInput, previous: RaftHistory, suspected: Rollback): RaftHistory {
+  const rollback = updateRollback(state, suspected);
+  if (rollback !== undefined) {
+    const newNonMembers = rollback.staleNodes.filter((node) => previous.nonMembers.every(({ name }) => name !== node));
+    return { ...previous, rollback, nonMembers: [...previous.nonMembers, ...newNonMembers.map((name) => ({ name }))] };
+  }
+  if (previous.rollback === undefined) return recordLeader(previous, state);
+  // If people have kept the rolled-back data and given up the newer writes, the records of the disks are void.
+  const keptNewerData = leadsWithNewerData(state, suspected);
+  const disks = (keptNewerData ? (previous.disks ?? []) : []).map((disk) => {
+    if (!suspected.staleNodes.includes(disk.name)) return { ...disk, index: 0 };
+    return memberOf(state, disk.name) === undefined ? replaceDisk(disk) : { ...disk, staleSince: suspected.at };
+  });
+  const history = { ...previous, disks, fork: keptNewerData ? previous.fork : undefined, leader: undefined };
+  return recordLeader({ ...history, disks: updateDisks(state, history), rollback }, state);
+}
+
+/**
+ * Whether people have undone a recovery with `peers.json`: the last leader runs on an older copy of its data, and so
+ * needs its old peers again.
+ */
+function wasRecoveryUndone({ leaderStatus, nodes }: HistoryInput, history: RaftHistory): boolean {
   const { leader, nonMembers } = history;
   if (leader === undefined || leaderStatus.by === "itself" || nonMembers.length === 0) return false;
   if (diskOf(history, leader.name)?.wasEmpty === true) return false;
@@ -95,64 +99,65 @@ function wasUndone({ leaderStatus, nodes }: HistoryInput, history: RaftHistory):
   return indexOf(leader.name) > 0 && nodes.every(({ name }) => indexOf(name) < leader.index);
 }
 
-function withLeader(before: RaftHistory, state: HistoryInput): RaftHistory {
+/** Records the position and the member list of the leader. Without exactly one leader, nothing changes. */
+function recordLeader(previous: RaftHistory, state: HistoryInput): RaftHistory {
   const leader = soleLeader(state);
-  if (leader === undefined) return before;
-  const listed = "value" in state.facts.members ? withMembers(before, state.facts.members, state) : undefined;
-  const nonMembers = listed?.nonMembers ?? before.nonMembers.filter(({ name }) => !replicates(state, name, before));
+  if (leader === undefined) return previous;
+  const withMembers = "value" in state.facts.members ? recordMembers(previous, state.facts.members, state) : undefined;
+  const nonMembers = withMembers?.nonMembers ?? previous.nonMembers.filter(({ name }) => !isReplicating(state, name, previous));
   return {
-    ...(listed ?? before),
+    ...(withMembers ?? previous),
     nonMembers: nonMembers.filter(({ name }) => name !== leader.name),
-    leader: positionOf(leader, state, before.leader),
+    leader: leaderPosition(leader, state, previous.leader),
   };
 }
 
-/** A deposed leader that still claims the role does not move the position back. */
-function positionOf(leader: NodeView, state: HistoryInput, last?: LeaderPosition): LeaderPosition | undefined {
+/** The position never moves back, because a deposed leader may still report itself as active, with an older index. */
+function leaderPosition(leader: NodeView, state: HistoryInput, last?: LeaderPosition): LeaderPosition | undefined {
   const index = leader.status?.leader?.raftAppliedIndex;
   if (index === undefined || newestIndex(leader) < (last?.index ?? 0)) return last;
   return { name: leader.name, index, since: activeSince(leader), term: termOf(state, leader) ?? last?.term };
 }
 
-/** Versions before 1.2.0 remembered only the last member list. */
-function firstHistory(state: HistoryInput): RaftHistory {
+/** Starts from the last stored member list, which is all that versions before 1.2.0 stored. */
+function initialHistory(state: HistoryInput): RaftHistory {
   const empty = { trackedSince: state.at, members: [], nonMembers: [] };
   const { members } = state.last;
-  return members === undefined || "value" in state.facts.members ? empty : withMembers(empty, members, state);
+  return members === undefined || "value" in state.facts.members ? empty : recordMembers(empty, members, state);
 }
 
-function withMembers(before: RaftHistory, list: Dated<readonly Member[]>, { nodes }: HistoryInput): RaftHistory {
+function recordMembers(previous: RaftHistory, list: Dated<readonly Member[]>, { nodes }: HistoryInput): RaftHistory {
   const members = list.value.flatMap(({ node, id }) =>
     node === undefined ? [] : { name: node, id, listedAt: list.at },
   );
-  const left = before.members.filter(({ id }) => list.value.every((member) => member.id !== id));
-  const known: readonly NonMember[] = [...left.map(({ name, listedAt }) => ({ name, listedAt })), ...before.nonMembers];
-  const nonMembers = findNonMembers(nodes, list.value, known)
-    .map((name) => known.find((each) => each.name === name) ?? { name })
+  const removed = previous.members.filter(({ id }) => list.value.every((member) => member.id !== id));
+  const knownNonMembers: readonly NonMember[] = [...removed.map(({ name, listedAt }) => ({ name, listedAt })), ...previous.nonMembers];
+  const nonMembers = findNonMembers(nodes, list.value, knownNonMembers)
+    .map((name) => knownNonMembers.find((each) => each.name === name) ?? { name })
     .slice(0, MAX_NON_MEMBERS);
-  return { ...before, members, nonMembers };
+  return { ...previous, members, nonMembers };
 }
 
 /**
- * The nodes that are not among the leader's members. A member that matches no configured node could be any node. While
- * such a member exists, the result has only nodes that are known to have left and were not unsealed since.
+ * The nodes that are not in the leader's member list. If a member matches no configured node, any node could be that
+ * member. The result then has only the known non-members that have not been unsealed since they left.
  */
 export function findNonMembers(
   nodes: readonly NodeView[],
   members: readonly Member[],
-  known: readonly NonMember[],
+  knownNonMembers: readonly NonMember[],
 ): readonly string[] {
   if (members.length === 0) return [];
   const active = nodes.find(({ membership, status }) => membership !== "stranger" && status?.state === "active")?.name;
-  const listed = members.map(({ node, leader }) => node ?? (leader ? active : undefined));
-  const candidates = listed.includes(undefined)
-    ? known.filter(({ name }) => viewOf(nodes, name)?.status?.leader === undefined)
-    : [...nodes, ...known];
-  return [...new Set(candidates.map(({ name }) => name))].filter((name) => !listed.includes(name));
+  const memberNames = members.map(({ node, leader }) => node ?? (leader ? active : undefined));
+  const candidates = memberNames.includes(undefined)
+    ? knownNonMembers.filter(({ name }) => viewOf(nodes, name)?.status?.leader === undefined)
+    : [...nodes, ...knownNonMembers];
+  return [...new Set(candidates.map(({ name }) => name))].filter((name) => !memberNames.includes(name));
 }
 
-/** Whether the node receives the leader's writes. Only a member does, so this shows a rejoin without a token. */
-function replicates({ last }: HistoryInput, name: string, { leader }: RaftHistory): boolean {
+/** Only a member receives the leader's writes, so this detects a rejoin even without a token to list the members. */
+function isReplicating({ last }: HistoryInput, name: string, { leader }: RaftHistory): boolean {
   const { index = 0, movedAt } = last.progress?.value.nodes[name] ?? {};
   return movedAt !== undefined && index >= (leader?.index ?? Infinity);
 }

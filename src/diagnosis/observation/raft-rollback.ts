@@ -201,7 +201,7 @@ export function updateRollback(state: RaftObservation, rollback: Rollback): Roll
   });
   if (holders.length === 0) return undefined;
   if (leader === undefined) return { ...rollback, holders };
-  if (isHolderInCharge(state, { ...rollback, holders })) return undefined;
+  if (leadsWithNewerData(state, { ...rollback, holders })) return undefined;
   const mergedAt = holders.every(({ name }) => follows(viewOf(nodes, name), leader))
     ? (rollback.mergedAt ?? at)
     : undefined;
@@ -213,8 +213,8 @@ function isEmptied(node: NodeView | undefined, { index, wasStopped }: Rollback["
   return state === "uninitialized" || (wasStopped === true && (leader?.raftAppliedIndex ?? Infinity) < index);
 }
 
-/** Whether a holder leads without the stale nodes. */
-export function isHolderInCharge(state: RaftObservation, { holders, staleNodes }: Rollback): boolean {
+/** Whether a node that has the newer writes is the leader, and every stale node is down, sealed or out of raft. */
+export function leadsWithNewerData(state: RaftObservation, { holders, staleNodes }: Rollback): boolean {
   const isOut = (node: NodeView): boolean => !isNodeUnsealed(node) || isUnlisted(state, node.name);
   return (
     holders.some(({ name }) => name === soleLeader(state)?.name) &&

@@ -9,23 +9,27 @@ import { openAuditFile, readAuditFiles, type AuditFile, type ReadOptions } from 
 import { createAuditStream, type AuditStream } from "./audit-stream.ts";
 import type { LogTarget, LogTargets } from "./log-followers.ts";
 
-/** Files are read every second, so less than this is no lag. */
+/** A smaller lag is reported as 0, because files are read only once a second. */
 const MIN_LAG_MS = 2500;
 
-/** How long other processes are told about dropped records. */
-const SHARE_DROPS_MS = 3_600_000;
+/** For how long the records that another process has dropped are still reported. */
+const STORED_DROPS_TTL_MS = 3_600_000;
 
-const Shared = z.object({
+/** How far one node's audit log has been read. It is stored, so that other replicas and the CLI know it too. */
+const ReadStatus = z.object({
   lastRecordAt: z.number().optional(),
   lagMs: z.number(),
   isPushed: z.literal(true).optional(),
   dropped: z.number(),
   droppedAt: z.number().optional(),
 });
-type Shared = z.infer<typeof Shared>;
-const StoredSources = z.array(z.tuple([z.string(), Shared]));
+type ReadStatus = z.infer<typeof ReadStatus>;
+const StoredStatuses = z.array(z.tuple([z.string(), ReadStatus]));
 
-/** Feeds the audit logs of one cluster's nodes into its activity. It reads files; pods and shippers get a sink. */
+/**
+ * Feeds the audit logs of one cluster's nodes into the cluster's activity. A node's records come from one source: its
+ * file if one is configured, else a log shipper that pushes them, else its pod's log.
+ */
 export class AuditFollowers {
   readonly activity: ClusterActivity;
   readonly #clock: Clock;
@@ -33,61 +37,65 @@ export class AuditFollowers {
   readonly #files = new Map<string, AuditFile>();
   readonly #streams = new Map<string, AuditStream>();
   #targets: LogTargets = new Map();
-  #stored: ReadonlyMap<string, Shared> = new Map();
+  #storedStatuses: ReadonlyMap<string, ReadStatus> = new Map();
   #isReadOnly = false;
-  #reading: Promise<void> | undefined;
+  #currentRead: Promise<void> | undefined;
 
   constructor(activity: ClusterActivity, clock: Clock) {
     this.activity = activity;
     this.#clock = clock;
   }
 
-  /** Joins a read that is under way. Never throws. */
+  /** Reads the new records of the files. If a read is in progress, waits for that one instead. Never throws. */
   async refresh(targets: LogTargets, options: Omit<ReadOptions, "clock">): Promise<void> {
     this.#targets = targets;
     for (const node of this.#streams.keys()) if (!targets.has(node)) this.#streams.delete(node);
-    this.#reading ??= readAuditFiles(this.#openFiles(), { ...options, clock: this.#clock }).finally(() => {
-      this.#reading = undefined;
+    this.#currentRead ??= readAuditFiles(this.#openFiles(), { ...options, clock: this.#clock }).finally(() => {
+      this.#currentRead = undefined;
     });
-    await this.#reading;
+    await this.#currentRead;
   }
 
-  /** Where a shipper's lines for this node go. Its file takes precedence over them, and they do over its pod. */
+  /** Receives the lines that a log shipper pushes for this node. They are ignored if the node has an audit file. */
   sinkFor(node: string): AuditSink {
     const stream = this.#streamOf(node);
     stream.isPushed = true;
     return stream.sink;
   }
 
+  /** Receives the audit records in the log of the node's pod. Undefined once a shipper has pushed for the node. */
   podStreamFor(node: string): AuditStream | undefined {
     const stream = this.#targets.get(node)?.source === "pod" ? this.#streamOf(node) : undefined;
     return stream?.isPushed ? undefined : stream;
   }
 
-  /** Undefined if no file is configured, and no record has arrived. A pod's errors are those of its server's log. */
+  /**
+   * Undefined if no file is configured and no record has arrived. A pod has one log for the server's lines and the audit
+   * records, so the error in reading it comes from `serverLogs`.
+   */
   current(serverLogs?: ClusterLogs["nodes"]): ClusterAudit | undefined {
     const all = [...this.#targets].map(
       ([node, target]) => [node, this.#sourceOf(node, target, serverLogs?.get(node)?.error)] as const,
     );
-    const hasArrived = all.some(([, each]) => (each.lastRecordAt ?? each.droppedAt) !== undefined);
-    const sources = new Map(all.filter(([, { source }]) => hasArrived || source === "file"));
+    const hasRecords = all.some(([, source]) => hasSeenRecords(source));
+    const sources = new Map(all.filter(([, { source }]) => hasRecords || source === "file"));
     return sources.size === 0 ? undefined : { sources, activity: this.activity.current() };
   }
 
-  /** Takes in the stored state of the sources, and returns the text to store. */
+  /** Loads the stored read statuses, and returns them merged with the local ones, as the text to store. */
   merge(text: string | undefined, isReadOnly: boolean): string {
-    this.#stored = new Map(StoredSources.safeParse(parseJson(text ?? "")).data);
+    this.#storedStatuses = new Map(StoredStatuses.safeParse(parseJson(text ?? "")).data);
     this.#isReadOnly = isReadOnly;
     if (this.#targets.size === 0) return text ?? "[]";
     const all = [...this.#targets].map(
-      ([node, target]) => [node, this.#withStored(node, this.#own(node, target))] as const,
+      ([node, target]) => [node, this.#mergeWithStored(node, this.#localStatus(node, target))] as const,
     );
-    return JSON.stringify(all.filter(([, each]) => (each.lastRecordAt ?? each.droppedAt) !== undefined));
+    return JSON.stringify(all.filter(([, status]) => hasSeenRecords(status)));
   }
 
-  /** The next `refresh` opens the files again, and goes on where this one ended. */
+  /** The next `refresh` reopens the files, and continues at the same offsets. */
   async close(): Promise<void> {
-    await this.#reading;
+    await this.#currentRead;
     await Promise.all([...this.#files.values()].map(async ({ file }) => await file.close()));
   }
 
@@ -117,12 +125,12 @@ export class AuditFollowers {
     return [...this.#files.values()];
   }
 
-  /** A command in a terminal also reports what the server has dropped. */
+  /** A read-only process, such as a CLI command, also counts the records that `serve` has dropped. */
   #sourceOf(node: string, target: LogTarget, podError: string | undefined): AuditSource {
-    const own = this.#own(node, target);
-    const merged = this.#withStored(node, own);
-    const { dropped } = this.#isReadOnly ? merged : own;
-    const { lastRecordAt, lagMs, isPushed } = target.source === "file" ? own : merged;
+    const local = this.#localStatus(node, target);
+    const merged = this.#mergeWithStored(node, local);
+    const { dropped } = this.#isReadOnly ? merged : local;
+    const { lastRecordAt, lagMs, isPushed } = target.source === "file" ? local : merged;
     const state = { lastRecordAt, lagMs, dropped, droppedAt: merged.droppedAt };
     if (target.source === "file") {
       const { error, isMissing } = this.#files.get(target.name) ?? {};
@@ -133,7 +141,7 @@ export class AuditFollowers {
       : { ...state, source: "pod", error: podError };
   }
 
-  #own(node: string, target: LogTarget): Shared {
+  #localStatus(node: string, target: LogTarget): ReadStatus {
     const reader = target.source === "file" ? this.#files.get(target.name) : this.#streams.get(node);
     if (reader === undefined) return { lagMs: 0, dropped: 0 };
     const { lastRecordAt, dropped, droppedAt } = reader.sink;
@@ -147,15 +155,20 @@ export class AuditFollowers {
     };
   }
 
-  #withStored(node: string, own: Shared): Shared {
-    const stored = this.#stored.get(node) ?? own;
-    const { lastRecordAt, lagMs, isPushed } = isAfter(stored.lastRecordAt, own.lastRecordAt) ? stored : own;
-    const recent = isAfter(stored.droppedAt, this.#clock.now() - SHARE_DROPS_MS) ? stored : own;
-    const { droppedAt } = isAfter(recent.droppedAt, own.droppedAt) ? recent : own;
-    return { lastRecordAt, lagMs, isPushed, dropped: Math.max(own.dropped, recent.dropped), droppedAt };
+  /** Takes the position from whichever process saw the newer record, and keeps recent drops of either. */
+  #mergeWithStored(node: string, local: ReadStatus): ReadStatus {
+    const stored = this.#storedStatuses.get(node) ?? local;
+    const { lastRecordAt, lagMs, isPushed } = isAfter(stored.lastRecordAt, local.lastRecordAt) ? stored : local;
+    const recentDrops = isAfter(stored.droppedAt, this.#clock.now() - STORED_DROPS_TTL_MS) ? stored : local;
+    const { droppedAt } = isAfter(recentDrops.droppedAt, local.droppedAt) ? recentDrops : local;
+    return { lastRecordAt, lagMs, isPushed, dropped: Math.max(local.dropped, recentDrops.dropped), droppedAt };
   }
 }
 
-function isAfter(one: Timestamp = 0, other: Timestamp = 0): boolean {
-  return one > other;
+function hasSeenRecords({ lastRecordAt, droppedAt }: Pick<ReadStatus, "lastRecordAt" | "droppedAt">): boolean {
+  return (lastRecordAt ?? droppedAt) !== undefined;
+}
+
+function isAfter(time: Timestamp = 0, other: Timestamp = 0): boolean {
+  return time > other;
 }

@@ -11,19 +11,19 @@ import { buildClusterState, NOW } from "../cluster-state.ts";
 import { createTraffic, denied, read, type Call } from "./audit-traffic.ts";
 
 const CLIENT_PROBLEMS = ["client-errors", "clients-refused", "mount-degraded", "mount-failing"];
-const shop = read("shop");
+const shopRead = read("shop");
 
-/** A minute for each list of calls. */
+/** Simulates one minute of traffic for each list of calls. */
 function trafficOf(...minutes: readonly (readonly Call[])[]) {
   const traffic = createTraffic();
   for (const calls of minutes) traffic.repeat(20, calls, 3000);
   return traffic;
 }
 
-/** `ofMetrics` supplies the findings from the metrics. Without it, the metrics count as unreadable. */
-function evaluate(audit: AuditEvidence, ofMetrics?: Record<string, Finding[]>) {
+/** `metricFindings` supplies the findings from the metrics. Without it, the metrics count as unreadable. */
+function evaluate(audit: AuditEvidence, metricFindings?: Record<string, Finding[]>) {
   const problems = PROBLEMS.filter(({ name }) => CLIENT_PROBLEMS.includes(name)).map((problem) =>
-    ofMetrics ? { ...problem, needs: [], find: () => ofMetrics[problem.name] ?? [] } : problem,
+    metricFindings ? { ...problem, needs: [], find: () => metricFindings[problem.name] ?? [] } : problem,
   );
   const state = { ...buildClusterState({ at: NOW + 130_000 }), logs: { nodes: new Map(), hints: [] }, audit };
   return evaluateCluster(problems, state, undefined).evaluation;
@@ -33,14 +33,14 @@ const namesOf = (all: readonly { name: string }[]) => all.map(({ name }) => name
 
 describe("the recovery of many callers (P14)", () => {
   it.each([
-    { callers: 25, atFirst: 25 },
-    { callers: 320, atFirst: 320 },
-    { callers: 5, atFirst: 4 },
-  ])("waits for the last of $callers, of which $atFirst failed when the run began", async ({ callers, atFirst }) => {
+    { callers: 25, failingAtStart: 25 },
+    { callers: 320, failingAtStart: 320 },
+    { callers: 5, failingAtStart: 4 },
+  ])("is complete only when all $callers callers succeed, if $failingAtStart failed when the run began", async ({ callers, failingAtStart }) => {
     const calls = Array.from({ length: callers }, (_, index) => read(`app-${index}`, "secret/data/shared"));
     const failing = (from: number, to: number) =>
       calls.map((each, index) => (index >= from && index < to ? denied(each) : each));
-    const traffic = trafficOf(calls, failing(0, atFirst));
+    const traffic = trafficOf(calls, failing(0, failingAtStart));
     const ids = [...(traffic.failures()[0]?.ids ?? [])];
     const context = {
       signal: new AbortController().signal,
@@ -54,44 +54,44 @@ describe("the recovery of many callers (P14)", () => {
   });
 });
 
-describe("unreadable metrics", () => {
-  it("leave refusals unknown, since a quota's are not in the log", () => {
-    expect(namesOf(evaluate(trafficOf([shop], [shop]).evidence()).unknown)).toEqual(["clients-refused"]);
+describe("if the metrics cannot be read", () => {
+  it("only clients-refused is unknown, because the audit log does not show rate limiting", () => {
+    expect(namesOf(evaluate(trafficOf([shopRead], [shopRead]).evidence()).unknown)).toEqual(["clients-refused"]);
   });
 
-  it("leave all unknown while the log has no past", () => {
+  it("every client problem is unknown until the audit log has enough history", () => {
     const traffic = trafficOf([], []);
-    traffic.add(shop);
+    traffic.add(shopRead);
     expect(namesOf(evaluate(traffic.evidence()).unknown)).toEqual(CLIENT_PROBLEMS);
   });
 });
 
-describe.each([{ mount: "secret/" }, {}])("a warning of the metrics about %j", (where) => {
-  const warning = { ...where, since: NOW + 61_000, failedRequests: 20, detail: "of the metrics" };
-  const stands = (audit: AuditEvidence, finding: Finding = warning) =>
+describe.each([{ mount: "secret/" }, {}])("a mount-degraded warning from the metrics, with the scope %j", (scope) => {
+  const warning = { ...scope, since: NOW + 61_000, failedRequests: 20, detail: "from the metrics" };
+  const isReported = (audit: AuditEvidence, finding: Finding = warning) =>
     evaluate(audit, { "mount-degraded": [finding] }).problems.some(({ detail }) => detail === warning.detail);
 
   it.each([
-    ["begins after the failures", [], [denied(shop)]],
-    ["lacks the failing path", [shop], [shop]],
-    ["lacks that path's successes", [shop], [shop, denied(read("billing"))]],
-  ])("stands if the log %s", (_case, before, during) => {
-    expect(stands(trafficOf(before, during).evidence())).toBe(true);
+    ["begins after the failures", [], [denied(shopRead)]],
+    ["has no record of the failing path", [shopRead], [shopRead]],
+    ["has no earlier success on the failing path", [shopRead], [shopRead, denied(read("billing"))]],
+  ])("is reported if the audit log %s", (_case, before, during) => {
+    expect(isReported(trafficOf(before, during).evidence())).toBe(true);
   });
 
-  it("gives way to the log's own finding", () => {
-    expect(stands(trafficOf([shop], [denied(shop)]).evidence())).toBe(false);
+  it("is replaced by the audit log's finding about the same failures", () => {
+    expect(isReported(trafficOf([shopRead], [denied(shopRead)]).evidence())).toBe(false);
   });
 
-  it("is dropped if a current log shows that those requests always failed", () => {
-    const audit = trafficOf([denied(shop)], [denied(shop)]).evidence();
-    expect(stands(audit)).toBe(false);
-    expect(stands({ ...audit, isCurrent: false })).toBe(true);
-    expect(stands(audit, { ...warning, isUnaudited: true })).toBe(true);
+  it("is dropped only if an up-to-date audit log shows that those requests always failed", () => {
+    const audit = trafficOf([denied(shopRead)], [denied(shopRead)]).evidence();
+    expect(isReported(audit)).toBe(false);
+    expect(isReported({ ...audit, isCurrent: false })).toBe(true);
+    expect(isReported(audit, { ...warning, isUnaudited: true })).toBe(true);
   });
 });
 
-it("keeps the metrics' page beside the log's warning, and names the caller on it", () => {
+it("keeps a critical finding from the metrics critical, and adds the caller and advice from the audit log", () => {
   const ledger = read("ledger", "database/creds/ledger");
   const audit = trafficOf([ledger], [denied(ledger)]).evidence();
   const evaluation = evaluate(audit, { "mount-failing": [{ mount: "database/", since: NOW + 61_000 }] });
@@ -100,19 +100,19 @@ it("keeps the metrics' page beside the log's warning, and names the caller on it
   expect(buildStatusView(evaluation).next?.logQuotes?.[0]?.caption).toContain("ledger");
 });
 
-describe("a leader's log that stops", () => {
-  const monitor = read("sealwatch", "sys/metrics");
+describe("when the leader's audit log has no new records", () => {
+  const sealwatchRead = read("sealwatch", "sys/metrics");
 
   it.each([
-    ["clients", 30, 1, shop],
-    ["clients", 50, 0, shop],
-    ["only sealwatch", 120, 1, monitor],
-    ["only sealwatch", 160, 0, monitor],
-  ])("with %s in it, is after %i s current: %i, and otherwise unknown", (_who, seconds, value, last) => {
-    const traffic = trafficOf([shop], [last]);
+    { caller: "a client", lastCall: shopRead, seconds: 30, state: "up to date" },
+    { caller: "a client", lastCall: shopRead, seconds: 50, state: "stale" },
+    { caller: "sealwatch", lastCall: sealwatchRead, seconds: 120, state: "up to date" },
+    { caller: "sealwatch", lastCall: sealwatchRead, seconds: 160, state: "stale" },
+  ])("it is $state $seconds s after the last request of $caller", ({ lastCall, seconds, state }) => {
+    const traffic = trafficOf([shopRead], [lastCall]);
     const audit = findAuditEvidence(traffic.audit(), { at: traffic.now() + seconds * 1000, leader: "vault-0" });
 
-    expect(namesOf(evaluate(audit, {}).unknown)).toEqual(value === 1 ? [] : CLIENT_PROBLEMS);
-    expect(auditLogFamilies(audit).find(({ name }) => name.endsWith("_current"))?.samples).toMatchObject([{ value }]);
+    expect(namesOf(evaluate(audit, {}).unknown)).toEqual(state === "stale" ? CLIENT_PROBLEMS : []);
+    expect(auditLogFamilies(audit).find(({ name }) => name.endsWith("_current"))?.samples).toMatchObject([{ value: state === "stale" ? 0 : 1 }]);
   });
 });

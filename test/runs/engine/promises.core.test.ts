@@ -8,17 +8,17 @@ import { planDifferences } from "../../../src/runs/engine/plan.ts";
 import type { Gate } from "../../../src/runs/engine/run.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import { FULL_RUN } from "../../support/tiers.ts";
-import { life, runScenario, PEOPLE, type Decide, type Scenario, type Moment } from "./random-scenario.ts";
+import { anyScenario, runScenario, PEOPLE, type Decide, type Scenario, type Moment } from "./random-scenario.ts";
 
-/* P1 and P2 on the pure engine: 10 000 random lives each (random-scenario.ts), a fifth of them outside a full run. The runner's own are in test/runs/runner/promises.core.test.ts. */
-const LIVES = FULL_RUN ? 10_000 : 2000;
-/** The rarest fault needs some thousand lives; the search stops at the first. */
-const LIVES_TO_FIND_A_FAULT = 100_000;
+/* P1 and P2 on the pure engine: 10 000 random scenarios each (random-scenario.ts), a fifth of them outside a full run. The runner's own are in test/runs/runner/promises.core.test.ts. */
+const SCENARIOS = FULL_RUN ? 10_000 : 2000;
+/** The rarest fault needs some thousand scenarios; the search stops at the first. */
+const SCENARIOS_TO_FIND_A_FAULT = 100_000;
 
 /** An approval: who gave it, and what they were shown at the time. */
 type Approval = { readonly by: string; readonly at: number; readonly gate: string };
 
-/** Keeps what was said and opened in one life, and finds the first call that nobody had agreed to. */
+/** Keeps what was said and opened in one scenario, and finds the first call that nobody had agreed to. */
 function createWitness() {
   const gates = new Map<string, Gate>();
   const yes: Approval[] = [];
@@ -94,19 +94,19 @@ describe("whatever people, time and external systems do", () => {
   it("P1 and P2: every call has its own approval, by enough permitted people, for exactly it and the facts as they are", async () => {
     let attempts = 0;
     await fc.assert(
-      fc.property(life, (given) => {
+      fc.property(anyScenario, (given) => {
         expect(firstViolation(given, decide, (made) => void (attempts += made))).toBeUndefined();
       }),
-      { numRuns: LIVES },
+      { numRuns: SCENARIOS },
     );
-    // A property about calls that hardly any life reaches would say nothing.
-    expect(attempts).toBeGreaterThan(LIVES / 20);
+    // A property about calls that hardly any scenario reaches would say nothing.
+    expect(attempts).toBeGreaterThan(SCENARIOS / 20);
   });
 
   it("P2: after a take-over nothing that changes anything is wanted, and a response from the dead instance changes nothing", async () => {
     let takenOver = 0;
     await fc.assert(
-      fc.property(life, (given) => {
+      fc.property(anyScenario, (given) => {
         runScenario(given, ({ before, command, events, after }) => {
           if (command.type === "take-over" && after.status === "open") {
             const wanted = effects(after).map(({ type }) => type);
@@ -117,14 +117,14 @@ describe("whatever people, time and external systems do", () => {
             expect(events).toEqual([]);
         });
       }),
-      { numRuns: LIVES },
+      { numRuns: SCENARIOS },
     );
-    expect(takenOver).toBeGreaterThan(LIVES / 100);
+    expect(takenOver).toBeGreaterThan(SCENARIOS / 100);
   });
 
   it("an open run is always in a phase that can be described, and its state matches its events", async () => {
     await fc.assert(
-      fc.property(life, (given) => {
+      fc.property(anyScenario, (given) => {
         runScenario(given, ({ before, events, after }) => {
           if (after.status === "none") throw new Error("the run is gone");
           expect(after.status === "open" ? after.phase.name : "finished").not.toBe("between");
@@ -223,8 +223,8 @@ const FAULTS: readonly { readonly name: string; readonly decideBy: Decide }[] = 
 describe("the witness", () => {
   it.each(FAULTS)("would see it when $name", async ({ decideBy }) => {
     const search = fc.assert(
-      fc.property(life, (given) => firstViolation(given, decideBy, () => {}) === undefined),
-      { numRuns: LIVES_TO_FIND_A_FAULT, endOnFailure: true },
+      fc.property(anyScenario, (given) => firstViolation(given, decideBy, () => {}) === undefined),
+      { numRuns: SCENARIOS_TO_FIND_A_FAULT, endOnFailure: true },
     );
     await expect(search).rejects.toThrow(Error);
   });

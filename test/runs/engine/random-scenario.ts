@@ -24,7 +24,7 @@ export const PEOPLE: readonly Actor[] = [
   actor("the stranger", "none"),
 ];
 
-/** One move of a life: a command without its time and without what only the run knows, and how much later it comes. */
+/** One move of a scenario: a command without its time and without what only the run knows, and how much later it comes. */
 export type Move = {
   readonly make: (run: Run) => object;
   readonly laterMs: number;
@@ -155,9 +155,9 @@ const moves = fc.array(
   { minLength: 4, maxLength: 40 },
 );
 
-/** A life: the way to the first gate is given, and for half of them that to the first call; what follows is chance. */
+/** A run that goes straight to its first gate, or with `agreed` to its first call, and then makes random moves. */
 export type Scenario = { readonly agreed: boolean; readonly moves: readonly Move[] };
-export const life: fc.Arbitrary<Scenario> = fc.record({ agreed: fc.boolean(), moves });
+export const anyScenario: fc.Arbitrary<Scenario> = fc.record({ agreed: fc.boolean(), moves });
 
 const BEGINNING: readonly object[] = [
   { type: "record-check", step: "peers", outcome: { ok: true, value: { down: true } } },

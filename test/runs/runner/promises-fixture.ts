@@ -76,7 +76,7 @@ export type Deployment = {
   /** From now on nobody dies, nothing fails, and every clock is right. */
   readonly settleDown: () => void;
   readonly counts: { deaths: number; woken: number; failures: number };
-  /** Whether the processes let each other work: no life needs so many reads of the store. */
+  /** Whether the processes let each other work: no scenario needs so many reads of the store. */
   readonly isQuiet: () => boolean;
 };
 

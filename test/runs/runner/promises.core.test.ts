@@ -20,16 +20,16 @@ import {
 
 /*
  * Checks the promises P1 and P2 on the whole runner: the real engine, language, driver and timeline, with two replicas
- * and two runs that compete for one cluster (promises-fixture.ts). A "life" is one random scenario.
+ * and two runs that compete for one cluster (promises-fixture.ts).
  * test/runs/engine/promises.core.test.ts checks the engine alone, and test/system/acceptance/chaos checks real
  * processes on a real database.
  */
-const LIVES = Number(process.env["SEALWATCH_LIVES"] ?? (FULL_RUN ? 3000 : 1000));
+const SCENARIOS = Number(process.env["SEALWATCH_LIVES"] ?? (FULL_RUN ? 3000 : 1000));
 /**
  * Finding the rarest fault takes about 700 scenarios. With this limit, one test run in a million would miss it. The
  * search stops at the first violation.
  */
-const LIVES_TO_FIND_A_FAULT = 10_000;
+const SCENARIOS_TO_FIND_A_FAULT = 10_000;
 
 jest.setTimeout(10 * 60_000);
 
@@ -99,7 +99,7 @@ const move: fc.Arbitrary<Move> = fc.oneof(
 
 type Scenario = TownPlan & { readonly moves: readonly Move[] };
 
-const life: fc.Arbitrary<Scenario> = fc.record({
+const anyScenario: fc.Arbitrary<Scenario> = fc.record({
   fates: fc.array(fc.record({ point: fc.integer({ min: 0, max: 24 }), wakes: fc.boolean() }), { maxLength: 4 }),
   moods: fc.array(fc.constantFrom<StoreMood>("well", "well", "well", "well", "well", "well", "fails", "fails-after"), {
     maxLength: 60,
@@ -261,15 +261,15 @@ describe("whatever dies, sleeps, fails or is set, and whenever", () => {
   it("P1 and P2: no call without its own approval, its lock and its run, none twice, and no run is left behind", async () => {
     const began = performance.now();
     await fc.assert(
-      fc.property(life, async (given) => {
+      fc.property(anyScenario, async (given) => {
         expect(await firstViolation(given)).toBeUndefined();
       }),
-      { numRuns: LIVES, endOnFailure: process.env["SEALWATCH_SHRINK"] === undefined },
+      { numRuns: SCENARIOS, endOnFailure: process.env["SEALWATCH_SHRINK"] === undefined },
     );
     process.stdout.write(
-      `${LIVES} lives in ${Math.round((performance.now() - began) / 1000)} s: ${JSON.stringify(seen)}\n`,
+      `${SCENARIOS} scenarios in ${Math.round((performance.now() - began) / 1000)} s: ${JSON.stringify(seen)}\n`,
     );
-    for (const [what, count] of Object.entries(seen)) expect(`${what}: ${count > LIVES / 100}`).toBe(`${what}: true`);
+    for (const [what, count] of Object.entries(seen)) expect(`${what}: ${count > SCENARIOS / 100}`).toBe(`${what}: true`);
   });
 });
 
@@ -330,8 +330,8 @@ describe("the witness", () => {
   // Verifies that the test above can detect these bugs. Finding the rarest one can take thousands of scenarios.
   (FULL_RUN ? it : it.skip).each(FAULTS)("would see it when a store $name", async ({ fault }) => {
     const search = fc.assert(
-      fc.property(life, async (given) => (await firstViolation(given, fault)) === undefined),
-      { numRuns: LIVES_TO_FIND_A_FAULT, endOnFailure: true },
+      fc.property(anyScenario, async (given) => (await firstViolation(given, fault)) === undefined),
+      { numRuns: SCENARIOS_TO_FIND_A_FAULT, endOnFailure: true },
     );
     await expect(search).rejects.toThrow(Error);
   });
