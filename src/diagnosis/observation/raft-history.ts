@@ -104,7 +104,8 @@ function recordLeader(previous: RaftHistory, state: HistoryInput): RaftHistory {
   const leader = soleLeader(state);
   if (leader === undefined) return previous;
   const withMembers = "value" in state.facts.members ? recordMembers(previous, state.facts.members, state) : undefined;
-  const nonMembers = withMembers?.nonMembers ?? previous.nonMembers.filter(({ name }) => !isReplicating(state, name, previous));
+  const nonMembers =
+    withMembers?.nonMembers ?? previous.nonMembers.filter(({ name }) => !isReplicating(state, name, previous));
   return {
     ...(withMembers ?? previous),
     nonMembers: nonMembers.filter(({ name }) => name !== leader.name),
@@ -131,7 +132,10 @@ function recordMembers(previous: RaftHistory, list: Dated<readonly Member[]>, { 
     node === undefined ? [] : { name: node, id, listedAt: list.at },
   );
   const removed = previous.members.filter(({ id }) => list.value.every((member) => member.id !== id));
-  const knownNonMembers: readonly NonMember[] = [...removed.map(({ name, listedAt }) => ({ name, listedAt })), ...previous.nonMembers];
+  const knownNonMembers: readonly NonMember[] = [
+    ...removed.map(({ name, listedAt }) => ({ name, listedAt })),
+    ...previous.nonMembers,
+  ];
   const nonMembers = findNonMembers(nodes, list.value, knownNonMembers)
     .map((name) => knownNonMembers.find((each) => each.name === name) ?? { name })
     .slice(0, MAX_NON_MEMBERS);

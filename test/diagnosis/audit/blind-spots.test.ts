@@ -36,22 +36,25 @@ describe("the recovery of many callers (P14)", () => {
     { callers: 25, failingAtStart: 25 },
     { callers: 320, failingAtStart: 320 },
     { callers: 5, failingAtStart: 4 },
-  ])("is complete only when all $callers callers succeed, if $failingAtStart failed when the run began", async ({ callers, failingAtStart }) => {
-    const calls = Array.from({ length: callers }, (_, index) => read(`app-${index}`, "secret/data/shared"));
-    const failing = (from: number, to: number) =>
-      calls.map((each, index) => (index >= from && index < to ? denied(each) : each));
-    const traffic = trafficOf(calls, failing(0, failingAtStart));
-    const ids = [...(traffic.failures()[0]?.ids ?? [])];
-    const context = {
-      signal: new AbortController().signal,
-      services: { diagnose: () => ({ audit: traffic.evidence() }) },
-    };
+  ])(
+    "is complete only when all $callers callers succeed, if $failingAtStart failed when the run began",
+    async ({ callers, failingAtStart }) => {
+      const calls = Array.from({ length: callers }, (_, index) => read(`app-${index}`, "secret/data/shared"));
+      const failing = (from: number, to: number) =>
+        calls.map((each, index) => (index >= from && index < to ? denied(each) : each));
+      const traffic = trafficOf(calls, failing(0, failingAtStart));
+      const ids = [...(traffic.failures()[0]?.ids ?? [])];
+      const context = {
+        signal: new AbortController().signal,
+        services: { diagnose: () => ({ audit: traffic.evidence() }) },
+      };
 
-    traffic.repeat(15, failing(callers - 1, callers), 3000);
-    expect(await clusterClientRecovery.read(context as never, { ids })).toMatchObject({ state: "failing" });
-    traffic.repeat(10, calls, 3000);
-    expect(await clusterClientRecovery.read(context as never, { ids })).toMatchObject({ state: "recovered" });
-  });
+      traffic.repeat(15, failing(callers - 1, callers), 3000);
+      expect(await clusterClientRecovery.read(context as never, { ids })).toMatchObject({ state: "failing" });
+      traffic.repeat(10, calls, 3000);
+      expect(await clusterClientRecovery.read(context as never, { ids })).toMatchObject({ state: "recovered" });
+    },
+  );
 });
 
 describe("if the metrics cannot be read", () => {
@@ -113,6 +116,8 @@ describe("when the leader's audit log has no new records", () => {
     const audit = findAuditEvidence(traffic.audit(), { at: traffic.now() + seconds * 1000, leader: "vault-0" });
 
     expect(namesOf(evaluate(audit, {}).unknown)).toEqual(state === "stale" ? CLIENT_PROBLEMS : []);
-    expect(auditLogFamilies(audit).find(({ name }) => name.endsWith("_current"))?.samples).toMatchObject([{ value: state === "stale" ? 0 : 1 }]);
+    expect(auditLogFamilies(audit).find(({ name }) => name.endsWith("_current"))?.samples).toMatchObject([
+      { value: state === "stale" ? 0 : 1 },
+    ]);
   });
 });

@@ -269,7 +269,8 @@ describe("whatever dies, sleeps, fails or is set, and whenever", () => {
     process.stdout.write(
       `${SCENARIOS} scenarios in ${Math.round((performance.now() - began) / 1000)} s: ${JSON.stringify(seen)}\n`,
     );
-    for (const [what, count] of Object.entries(seen)) expect(`${what}: ${count > SCENARIOS / 100}`).toBe(`${what}: true`);
+    for (const [what, count] of Object.entries(seen))
+      expect(`${what}: ${count > SCENARIOS / 100}`).toBe(`${what}: true`);
   });
 });
 
