@@ -16,7 +16,6 @@ export const rooms = [
   "vault",
   "cloud",
   "backup",
-  "kms",
   "audit-log",
   "server-log",
   "diagnosis",
@@ -27,7 +26,6 @@ export const rooms = [
   "incidents",
   "slack",
   "web",
-  "assistant",
   "sandbox",
   "app",
   "runbook-test",
@@ -86,12 +84,6 @@ export const parts = {
     ["lib/files", "kubernetes/client", "lib/wire", "vault/endpoints", "cloud"],
     ["@aws-sdk/client-s3", "@azure/storage-blob", "@google-cloud/storage", "google-auth-library", "zod"],
   ),
-  "backup/drill": edge(["lib/files", "lib/wire", "vault", "backup", "backup/drill/pod"], ["zod"]),
-  "backup/drill/pod": edge(
-    ["kubernetes/client", "lib/wire", "vault", "backup/drill"],
-    ["@kubernetes/client-node", "ws", "zod"],
-  ),
-  kms: edge(["lib/wire", "vault", "cloud"], ["@aws-sdk/client-kms", "@azure/keyvault-keys", "zod"]),
   kubernetes: edge(["kubernetes/client"], ["@kubernetes/client-node", "zod"]),
   "kubernetes/client": edge([], ["@kubernetes/client-node"]),
   "audit-log": edge(["vault/endpoints", "audit-log/activity"], ["zod"]),
@@ -154,10 +146,6 @@ export const parts = {
     ["express", "zod"],
   ),
   "web/server": edge(["lib/files", "lib/package", "lib/wire"], ["bcryptjs", "express"]),
-  assistant: edge(
-    ["lib/package", "runbook", "people/access", "runs/engine", "web"],
-    ["@modelcontextprotocol/server", "express", "zod"],
-  ),
   sandbox: edge([], ["zod"]),
   "demo/openbao": edge(["demo/wait-for"], ["zod"]),
   "demo/slack": edge(["lib/package", "demo/wait-for"], ["ws", "zod"]),
@@ -168,11 +156,23 @@ export const parts = {
 const apart = [
   ["web", "slack", "runs, alerting or diagnosis"],
   ["runs", "exporter", "lib/metrics"],
-  ["kms", "backup", "cloud"],
 ];
 
 /** These put the parts together and may import all of them, but no driver. */
 const outermost = ["app", "runbook-test", "demo", "cli"];
+
+/**
+ * For each folder of src/features, the drivers that it may use. A feature may import all of the core, and the core only
+ * the list of features and their type.
+ */
+const driversOfFeatures = {
+  assistant: ["@modelcontextprotocol/server", "express"],
+  hardening: ["@kubernetes/client-node"],
+  "kms-keys": ["@aws-sdk/client-kms", "@azure/keyvault-keys"],
+  "restore-drill": ["@kubernetes/client-node"],
+  "secret-delivery": ["@kubernetes/client-node"],
+};
+const featureList = "^src/features/(index|feature)[.]ts$";
 
 /** Packages that speak to another system, or that only one part understands. */
 const drivers = [
@@ -232,7 +232,7 @@ const importsOf = (part) =>
   rule(
     `imports-of-${part}`,
     { path: filesOf(part) },
-    { path: "^src/", pathNot: [...shared, part, ...parts[part].imports].map(filesOf), ...values },
+    { path: "^src/", pathNot: [...[...shared, part, ...parts[part].imports].map(filesOf), featureList], ...values },
     `${part} may import values from: ${listed([...shared, ...parts[part].imports])}. Take the rest as a parameter; src/app passes it.`,
   );
 
@@ -247,6 +247,16 @@ const packagesOf = (part) =>
     `${part} may use these packages: ${listed(parts[part].packages)}. Each driver has one home; ask it for a port.`,
   );
 
+function driverInFeatures(driver) {
+  const users = Object.keys(driversOfFeatures).filter((feature) => driversOfFeatures[feature].includes(driver));
+  return rule(
+    "drivers-of-features",
+    { path: "^src/features/", pathNot: `^src/features/(${users.join("|")})/` },
+    { path: `node_modules/${escaped(driver)}/`, ...values },
+    "Each driver has one home. Ask the core for a port, or name the driver in `driversOfFeatures`.",
+  );
+}
+
 const noIo = (part) =>
   rule(
     `no-io-in-${part}`,
@@ -260,10 +270,35 @@ const alone = (name, folder, comment) =>
 
 export default {
   forbidden: [
-    rule("no-circular", {}, { circular: true }, "Two files that need each other are one file, or three."),
+    // A circle through the list of features has a type or an `import()` in it. The linter refuses any other.
+    rule(
+      "no-circular",
+      {},
+      { circular: true, viaOnly: { pathNot: featureList } },
+      "Two files that need each other are one file, or three.",
+    ),
+    rule(
+      "core-without-features",
+      { path: "^src/", pathNot: "^src/features/(index[.]ts$|[^/]+/)" },
+      { path: "^src/features/[^/]+/" },
+      "The core works without any feature. Declare what it needs in the feature's index.ts, and read it from FEATURES.",
+    ),
+    rule(
+      "features-stand-alone",
+      { path: "^src/features/([^/]+)/" },
+      { path: "^src/features/", pathNot: ["^src/features/$1/", "^src/features/feature[.]ts$"] },
+      "A feature can be deleted without touching another. Move what both need to the core.",
+    ),
+    rule(
+      "features-by-their-index",
+      { path: "^src/features/index[.]ts$" },
+      { path: "^src/features/[^/]+/", pathNot: "^src/features/[^/]+/index[.]ts$" },
+      "The list names only the declaration of each feature.",
+    ),
+    ...drivers.map(driverInFeatures),
     rule(
       "every-file-has-a-rule",
-      { path: "^src/[^/]+/", pathNot: [...names.map(filesOf), folders(outermost)] },
+      { path: "^src/[^/]+/", pathNot: [...names.map(filesOf), folders([...outermost, "features"])] },
       {},
       "A new folder of src needs its line in `parts`, and a new top folder one in `rooms` and in ARCHITECTURE.md.",
     ),

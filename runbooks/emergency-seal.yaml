@@ -46,7 +46,7 @@ reviewed: 2026-12-28
 drillEvery: 180d
 explicit: true
 foldChecks: true
-inCharge: { procedure: sealing, fromPhase: Seal, explains: [key-service-away, kms-key-disabled, seal-backend-fails] }
+inCharge: { procedure: sealing, fromPhase: Seal }
 inputs:
   cluster: { type: cluster, label: vault_cluster }
   reason: { type: string, default: "", description: "What happened? Approvers read this." }

@@ -424,10 +424,10 @@ tests:
       gates: [{ step: snapshot, outcome: agreed }]
       outcome: resolved
 
-  - name: a critical problem that is left after a recovery is judged by the upgrade
+  - name: a problem that is left after a recovery is judged by the upgrade
     cluster:
       seal: awskms
-      kmsKey: { state: pending-deletion }
+      runs: [{ runbook: rotate-keyring, age: 1m, outcome: failed, called: [vault.rotate-keyring], interrupted: true }]
       faults: [{ upgrade: { vault-1: 2.7.2, vault-2: 2.7.2 } }, { stop: vault-2 }]
     changes: [{ when: "first_recovery.start_node", after: 4s, do: [{ start: vault-2 }] }]
     expect: { reaches: [first_recovery, problems], outcome: stopped, says: [Do not upgrade now] }

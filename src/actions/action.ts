@@ -48,6 +48,8 @@ export type Check<N extends string = string, I extends z.ZodObject = z.ZodObject
   /** Time limit; the default is 10 s. */
   readonly readWithinMs?: number;
   readonly read: (context: ActionContext, input: Values) => Promise<Values>;
+  /** Adds `DIAGNOSIS_POLICY` to a feature's check. A feature cannot import it, because its own facts are part of it. */
+  readonly usesDiagnosis?: true;
   /** Summarises a result for a step that has no text of its own. Without it, every output is shown. */
   readonly sentence?: (result: Values, input: Values) => string;
 };

@@ -1,7 +1,8 @@
 import type { Call } from "../config/sections/calls.ts";
+import { DIAGNOSIS_POLICY } from "../diagnosis/diagnosis.ts";
+import { FEATURES } from "../features/index.ts";
 import type { Action, Check } from "./action.ts";
 import { auditDisable } from "./changes/audit-disable.ts";
-import { backupRestoreDrill } from "./changes/backup-restore-drill.ts";
 import { databaseReconnect } from "./changes/database-reconnect.ts";
 import { databaseRotateRoot } from "./changes/database-rotate-root.ts";
 import { execRun } from "./changes/exec-run.ts";
@@ -32,7 +33,6 @@ import { authMethod } from "./checks/auth-method.ts";
 import { autopilot } from "./checks/autopilot.ts";
 import { backupAge } from "./checks/backup-age.ts";
 import { backupDestination } from "./checks/backup-destination.ts";
-import { backupLastDrill } from "./checks/backup-last-drill.ts";
 import { backupLastGood } from "./checks/backup-last-good.ts";
 import { backupSnapshot } from "./checks/backup-snapshot.ts";
 import { capabilities } from "./checks/capabilities.ts";
@@ -45,7 +45,6 @@ import { clusterBusiestCaller } from "./checks/cluster-busiest-caller.ts";
 import { clusterClientProblems } from "./checks/cluster-client-problems.ts";
 import { clusterClientRecovery } from "./checks/cluster-client-recovery.ts";
 import { clusterProblems } from "./checks/cluster-problems.ts";
-import { clusterSecretDelivery } from "./checks/cluster-secret-delivery.ts";
 import { clusterNextStep } from "./checks/cluster-next-step.ts";
 import { clusterRemedy } from "./checks/cluster-remedy.ts";
 import { disks } from "./checks/disks.ts";
@@ -58,7 +57,6 @@ import { investigationList } from "./checks/investigation-list.ts";
 import { irrevocableLeases } from "./checks/irrevocable-leases.ts";
 import { keyCeremonies } from "./checks/key-ceremonies.ts";
 import { keyStatus } from "./checks/key-status.ts";
-import { kmsKeys } from "./checks/kms-keys.ts";
 import { kubernetesAccess } from "./checks/kubernetes-access.ts";
 import { kubernetesDisruptionBudget } from "./checks/kubernetes-disruption-budget.ts";
 import { kubernetesEvents } from "./checks/kubernetes-events.ts";
@@ -113,7 +111,6 @@ const CHECKS = [
   autopilot,
   backupAge,
   backupDestination,
-  backupLastDrill,
   backupLastGood,
   backupSnapshot,
   capabilities,
@@ -126,7 +123,6 @@ const CHECKS = [
   clusterClientProblems,
   clusterClientRecovery,
   clusterProblems,
-  clusterSecretDelivery,
   clusterRemedy,
   clusterNextStep,
   withBlindSpot(disks),
@@ -141,7 +137,6 @@ const CHECKS = [
   readAccess,
   rootGeneration,
   keyStatus,
-  kmsKeys,
   kubernetesAccess,
   kubernetesDisruptionBudget,
   kubernetesEvents,
@@ -187,7 +182,6 @@ const CHECKS = [
 
 const ACTIONS = [
   auditDisable,
-  backupRestoreDrill,
   databaseReconnect,
   databaseRotateRoot,
   execRun,
@@ -213,8 +207,22 @@ const ACTIONS = [
   stepDown,
 ];
 
-export const checks: ReadonlyMap<string, Check> = new Map(CHECKS.map((check) => [check.name, check]));
-export const actions: ReadonlyMap<string, Action> = new Map(ACTIONS.map((action) => [action.name, action]));
+export const checks: ReadonlyMap<string, Check> = byName<Check>([
+  ...CHECKS,
+  ...FEATURES.flatMap((each) => each.checks ?? []).map(withWholePolicy),
+]);
+export const actions: ReadonlyMap<string, Action> = byName<Action>([
+  ...ACTIONS,
+  ...FEATURES.flatMap((each) => each.actions ?? []),
+]);
+
+function withWholePolicy(check: Check): Check {
+  return check.usesDiagnosis ? { ...check, policy: [...check.policy, ...DIAGNOSIS_POLICY] } : check;
+}
+
+function byName<T extends Check | Action>(all: readonly T[]): ReadonlyMap<string, T> {
+  return new Map(all.map((each) => [each.name, each]));
+}
 
 export type Registry = { readonly checks: typeof checks; readonly actions: typeof actions };
 
@@ -233,5 +241,5 @@ export function registryFor(calls: readonly Call[]): Registry {
   };
 }
 
-/** All checks and actions with their exact names and inputs, so that the compiler can demand an entry for each. */
+/** The core's checks and actions with their exact names and inputs, so that the compiler can demand an entry for each. */
 export type Registered = (typeof CHECKS | typeof ACTIONS)[number];

@@ -1,11 +1,10 @@
 import type { RecordedRun } from "../diagnosis/advice/recorded-run.ts";
-import type { DrillRecord } from "../backup/drill/record.ts";
-import type { DrillResult } from "../backup/drill/result.ts";
+import type { DrillRecords } from "../backup/drill-record.ts";
 import type { LastGood, LastGoodSearch } from "../backup/last-good.ts";
 import type { SnapshotTarget } from "../backup/snapshot-target.ts";
 import type { Diagnosis, LastProgress } from "../diagnosis/diagnosis.ts";
 import type { Evaluation } from "../diagnosis/evaluation/evaluate.ts";
-import type { KeyReport } from "../kms/report.ts";
+import type { FeatureServices } from "../features/feature.ts";
 import type { Workload } from "../kubernetes/workload.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { FailureError } from "../lib/failure.ts";
@@ -142,36 +141,8 @@ export type BackupAge = {
   ) => Promise<NewestBackup>;
 };
 
-/** Queries the KMS for each of a cluster's `kmsKeys` now. An unreadable key is a result; throws only `aborted`. */
-export type KmsKeyReader = {
-  readonly request: (cluster: string, options: { readonly signal: AbortSignal }) => Promise<readonly KeyReport[]>;
-};
-
 /** Searches all of a cluster's backup destinations. Throws `FailureError`. */
 export type FindLastGood = (cluster: string, search: LastGoodSearch) => Promise<LastGood>;
-
-/** Restores backups into scratch servers. Throws `FailureError`. */
-export type RestoreDrills = {
-  /** Where the copy would be unsealed: "on the machine of sealwatch". */
-  readonly locationOf: (cluster: string) => string;
-  /** The reasons why a drill cannot restore from this destination; empty if it can. */
-  readonly lacks: (
-    cluster: string,
-    destination: string,
-    options: { readonly signal: AbortSignal },
-  ) => Promise<readonly string[]>;
-  readonly last: (
-    cluster: string,
-    destination: string,
-    options: { readonly signal: AbortSignal },
-  ) => Promise<DrillRecord | undefined>;
-  /** Unseals a copy of the cluster: ONLY for an approved call. Records its result. */
-  readonly run: (
-    source: VaultCluster,
-    destination: string,
-    options: { readonly signal: AbortSignal; readonly progress: (text: string) => void },
-  ) => Promise<Pick<DrillResult, "passed" | "stages" | "comparisons">>;
-};
 
 type PortResult = {
   readonly reached: boolean;
@@ -273,7 +244,7 @@ export type ReadAccess = {
 export type ExamineReadAccess = (cluster: VaultCluster, options: CallOptions) => Promise<ReadAccess>;
 
 /** The services that checks and actions may use besides the cluster. */
-export type ActionServices = {
+export type ActionServices = FeatureServices & {
   readonly diagnose?: PollCluster;
   /** What the nodes' logs said at the last `diagnose`, for a run's record. Absent if runs may record no log text. */
   readonly logQuotes?: (
@@ -286,20 +257,18 @@ export type ActionServices = {
   readonly lastLayout?: Diagnosis["lastLayout"];
   readonly lastProduct?: Diagnosis["lastProduct"];
   readonly lastServed?: Diagnosis["lastServed"];
-  readonly refreshDelivery?: Diagnosis["refreshDelivery"];
   readonly findLastGood?: FindLastGood | undefined;
   readonly exec?: ExecCommands;
   readonly http?: HttpCalls;
   readonly prometheus?: PrometheusApi;
   readonly httpProbes?: HttpProbes;
-  readonly keyServices?: KmsKeyReader | undefined;
   /** Undefined for a cluster without `kubernetes`. Sends nothing. */
   readonly workload?: ((cluster: string) => Workload | undefined) | undefined;
   readonly investigations?: Investigations;
   readonly snapshots?: SnapshotTarget | undefined;
   readonly backups?: BackupAge | undefined;
   readonly connectPort?: ConnectPort;
-  readonly restoreDrills?: RestoreDrills | undefined;
+  readonly lastDrill?: DrillRecords["get"];
   readonly readAccess?: ExamineReadAccess;
   readonly pause?: Pause;
   readonly runs?: RunHistory;

@@ -18,7 +18,6 @@ import { createOpenRuns, createRunHistory } from "../runs/runner/run-history.ts"
 import { createConnectPort, createHttpProbes } from "../web/server/probes.ts";
 import { openVerifier } from "./backup-proofs.ts";
 import { openDestinationClient } from "./backups.ts";
-import { createKeyServices } from "./kms-keys.ts";
 import { openLastGood } from "./last-good.ts";
 import { openPrometheus } from "./open-prometheus.ts";
 import { environmentOf, type DestinationsEnvironment } from "./reporting-destinations.ts";
@@ -31,7 +30,7 @@ type WithBackups = Pick<ClusterConfig, "name" | "backups">;
 
 type ActionServicesConfig = {
   /** Read on every use, because a reload may change the backup destinations. */
-  readonly clusters: readonly (WithBackups & Pick<ClusterConfig, "kmsKeys" | "kubernetes">)[];
+  readonly clusters: readonly (WithBackups & Pick<ClusterConfig, "kubernetes">)[];
   /** The server's, so that a backup is verified once and `backup.age` agrees with the metrics. */
   readonly watches?: readonly BackupWatch[] | undefined;
 } & Pick<Config, "exec" | "investigations" | "prometheus" | "probes"> &
@@ -50,7 +49,6 @@ export function openActionServices(
   const prometheus =
     config.prometheus === undefined ? undefined : openPrometheus(config.prometheus, environment, logger);
   const destinations = createDestinations(config, environment, logger);
-  const keyServices = createKeyServices(config, environment);
   const workload = createWorkloads(config, environment.env);
   const { calls = [] } = config;
   return {
@@ -60,9 +58,6 @@ export function openActionServices(
       },
       get snapshots() {
         return destinations.current().snapshots;
-      },
-      get keyServices() {
-        return config.clusters.some(({ kmsKeys = [] }) => kmsKeys.length > 0) ? keyServices : undefined;
       },
       get findLastGood() {
         return destinations.current().age === undefined ? undefined : openLastGood(config, environment);

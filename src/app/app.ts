@@ -1,7 +1,7 @@
 import { openWebAccess } from "../config/watch-web-config.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
-import { startSubsystems, startScheduler, syncSnapshotAgents, rerenderAlerts } from "./start-subsystems.ts";
+import { startSubsystems, startScheduler, followFeatures, rerenderAlerts } from "./start-subsystems.ts";
 import { announceConfigErrors } from "./announce-config.ts";
 import type { Core } from "./core.ts";
 import { createLazyRunService } from "./lazy-runs.ts";
@@ -70,7 +70,7 @@ async function start({ settings, env, logger, flags }: AppOptions, cleanup: Clea
     const isGood = await reloadable.reload();
     await applyConfig(monitoring);
     startScheduler(context);
-    syncSnapshotAgents(context);
+    followFeatures(context);
     startLogs(context);
     await endRevokedSessions(context);
     await announceConfigErrors(context);

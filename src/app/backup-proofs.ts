@@ -1,4 +1,4 @@
-import type { DrillRecords } from "../backup/drill/record.ts";
+import type { DrillRecords } from "../backup/drill-record.ts";
 import type { LastDrill } from "../backup/last-drill.ts";
 import type { DestinationClient } from "../backup/destination-client.ts";
 import { createVerifier, type Verifier } from "../backup/verifier.ts";

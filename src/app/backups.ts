@@ -1,4 +1,4 @@
-import type { DrillRecords } from "../backup/drill/record.ts";
+import type { DrillRecords } from "../backup/drill-record.ts";
 import { createDrillWatch } from "../backup/last-drill.ts";
 import type { DestinationClient } from "../backup/destination-client.ts";
 import { createBucketDestination } from "../backup/destinations/bucket.ts";

@@ -1,4 +1,5 @@
 import type { ClusterConfig } from "../config/sections/cluster.ts";
+import { withoutFeatureKeys } from "../features/index.ts";
 import { finishesInTime } from "../lib/deadline.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
 import { createLiveList } from "../lib/live-list.ts";
@@ -47,11 +48,10 @@ type ClustersOptions = Pick<ClusterDependencies, "identityMemory" | "observe" | 
 
 /** Makes no request and starts no discovery yet. */
 export function openClusters(configured: readonly ClusterConfig[], options: ClustersOptions): Clusters {
-  // A change of backup destinations, the restore drill, KMS keys or secret delivery does not reopen the cluster.
+  // A change of backup destinations or of a feature's section does not reopen the cluster.
   const opened = createLiveList(
     (config: ClusterConfig) => openCluster(config, options),
-    (config) =>
-      JSON.stringify({ ...config, backups: [], restoreDrill: undefined, kmsKeys: [], secretDelivery: undefined }),
+    (config) => JSON.stringify({ ...withoutFeatureKeys("cluster", config), backups: [] }),
   );
   const byName = new Map<string, VaultCluster>();
   const all: VaultCluster[] = [];

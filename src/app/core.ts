@@ -19,11 +19,10 @@ import type { VaultCluster } from "../vault/cluster.ts";
 import { openActionServices } from "./action-services.ts";
 import { loginDependencies, openClusters } from "./clusters.ts";
 import { createPollCluster, diagnosisServices, pollTwiceIf } from "./diagnose.ts";
-import { waitBriefly, openDiagnosis } from "./open-diagnosis.ts";
+import { waitBriefly, openDiagnosis, type Diagnoses } from "./open-diagnosis.ts";
 import { identifyAgain } from "./open-people.ts";
 import { openStore } from "./open-store.ts";
 import { createReadAccess } from "./read-access.ts";
-import { createRestoreDrills } from "./restore-drill-service.ts";
 import { withLogQuoting } from "./quote-logs.ts";
 import { holderName, systemClock, systemIds, systemTimers } from "./system.ts";
 
@@ -71,14 +70,15 @@ export async function openCore(options: CoreOptions): Promise<Core> {
     login: loginDependencies(env, logger),
     logger,
   });
-  const { forRuns, forStatus, memory } = openDiagnosis({
+  const diagnosis = openDiagnosis({
     config: () => ({ ...config, ...options.current?.() }),
     env,
     logger,
     memories: store.diagnoses,
     view: async (read) => await read(store),
   });
-  const runs = openRuns(options, { store, clusters: clusters.byName, diagnosis: forRuns });
+  const { forStatus, memory } = diagnosis;
+  const runs = openRuns(options, { store, clusters: clusters.byName, diagnosis });
   return {
     store,
     clusters: clusters.byName,
@@ -100,10 +100,12 @@ export async function openCore(options: CoreOptions): Promise<Core> {
   };
 }
 
+type RunParts = Pick<Core, "store" | "clusters"> & { readonly diagnosis: Pick<Diagnoses, "forRuns" | "features"> };
+
 /** Builds the run service. No run executes before `begin()`; `stop` also closes the actions' services. */
 export function openRuns(
   { config, env, catalog, files, logger, current = () => config, ...options }: CoreOptions,
-  { store, clusters, diagnosis }: Pick<Core, "store" | "clusters"> & { readonly diagnosis: Diagnosis },
+  { store, clusters, diagnosis }: RunParts,
 ): RunningService {
   const { records } = store;
   const settings = {
@@ -114,12 +116,6 @@ export function openRuns(
     },
   };
   const { services, close } = openActionServices(settings, { env, clusters, records }, store.runs, logger);
-  const restoreDrills = createRestoreDrills({
-    clusters: () => current().clusters,
-    environment: { env },
-    records: createDrillRecords(records),
-    logger,
-  });
   const readAccess = createReadAccess(() => ({ ...config, ...current() }), { env });
   const { rereadConfig } = options;
   const readRights: ReadRights = async (persons) => {
@@ -142,7 +138,11 @@ export function openRuns(
     holder: options.holder ?? holderName(),
     ...registry,
     clusters,
-    services: mergeServices(services, { ...createDiagnosisServices(diagnosis, config), restoreDrills, readAccess }),
+    services: mergeServices(services, {
+      ...createDiagnosisServices(diagnosis.forRuns, config),
+      ...recordServices(diagnosis, records),
+      readAccess,
+    }),
     catalog,
     ...(files === undefined ? {} : { files }),
     compile: (runbook, included) => compileProgram(runbook, included, registry, registry.actions),
@@ -159,6 +159,12 @@ export function openRuns(
     ...(options.observeRuns === undefined ? {} : { observer: options.observeRuns }),
   });
   return { ...runs, stop: async () => await runs.stop().then(close) };
+}
+
+/** The services that keep records in the store. */
+function recordServices({ features }: RunParts["diagnosis"], records: Store["records"]): ActionServices {
+  const ofFeatures = features.map(({ services }) => services?.(records));
+  return Object.assign({ lastDrill: createDrillRecords(records).get }, ...ofFeatures) as ActionServices;
 }
 
 function breakGlassRoleIn({ breakGlass: { enabled, role } }: Config["access"]): Role | undefined {

@@ -10,7 +10,7 @@ import { wait, type Clock } from "../lib/clock.ts";
 import { silentLogger } from "../lib/logger.ts";
 import type { ClusterIdentity, IdentityMemory } from "../vault/cluster.ts";
 import type { ReaderKind } from "../vault/response-cache.ts";
-import { waitBriefly, openDiagnosis, type DiagnosisOptions } from "./open-diagnosis.ts";
+import { waitBriefly, openDiagnosis, type Diagnoses, type DiagnosisOptions } from "./open-diagnosis.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import { peekStore, viewUnopened } from "./view-store.ts";
 
@@ -33,18 +33,17 @@ export function diagnosisServices(
   diagnosis: Diagnosis,
   clock: Clock,
 ): ActionServices & { readonly diagnose: PollCluster } {
-  const { lastProgress, lastLayout, lastProduct, lastServed, refreshDelivery } = diagnosis;
+  const { lastProgress, lastLayout, lastProduct, lastServed } = diagnosis;
   return {
     diagnose: createPollCluster(diagnosis, clock, POLL_TIMEOUT_MS, "fresh"),
     lastProgress,
     lastLayout,
     lastProduct,
     lastServed,
-    refreshDelivery,
   };
 }
 
-type TerminalDiagnosis = Pick<Diagnosis, "refreshDelivery"> & {
+type TerminalDiagnosis = Pick<Diagnoses, "features"> & {
   /** The cluster ids known to the store. New ones are kept in memory only. */
   readonly identityMemory: IdentityMemory;
   /** Polls again if one observation is inconclusive and the store has no earlier one. */
@@ -59,26 +58,22 @@ const TERMINAL_POLL_TIMEOUT_MS = 5500;
  * The diagnosis of `status` and `doctor`. It continues from what the server has stored, never writes to the store, and
  * works without one.
  */
-export function createTerminalDiagnosis(
-  config: Config,
-  env: DiagnosisOptions["env"],
-  readKeys?: DiagnosisOptions["readKeys"],
-): TerminalDiagnosis {
+export function createTerminalDiagnosis(config: Config, env: DiagnosisOptions["env"]): TerminalDiagnosis {
   const { identityMemory, list } = peekClusters(config, env);
   const options = { env, logger: silentLogger };
   const view = viewUnopened(config.store, options);
-  const { forStatus } = openDiagnosis({ ...options, config: () => config, memories: { list }, view, readKeys });
+  const { forStatus, features } = openDiagnosis({ ...options, config: () => config, memories: { list }, view });
   const pollOnce = createPollCluster(forStatus, systemClock, TERMINAL_POLL_TIMEOUT_MS);
   return {
     identityMemory,
-    refreshDelivery: forStatus.refreshDelivery,
+    features,
     poll: async (cluster, call) =>
       await pollUntilDecided(async () => await pollOnce(cluster, call), {
         ...call,
         clock: systemClock,
         timers: systemTimers,
       }),
-    readAnew: createReadAnew({ ...options, config: () => config, view, readKeys }),
+    readAnew: createReadAnew({ ...options, config: () => config, view }),
   };
 }
 
@@ -88,7 +83,7 @@ export function createReadAnew(options: Omit<DiagnosisOptions, "memories">): Pol
     const { forRuns } = openDiagnosis({ ...options, memories: { list: async () => [] } });
     const poll = createPollCluster(forRuns, systemClock, TERMINAL_POLL_TIMEOUT_MS);
     // A list must not make the canaries log in, nor read a secret's metadata twice.
-    const clients = cluster.clients && { ...cluster.clients, canaries: [], secrets: [] };
+    const clients = cluster.clients && { ...cluster.clients, canaries: [], settings: undefined };
     for (let before = Infinity; ;) {
       const evaluation = await poll({ ...cluster, clients, responseCache: undefined }, call);
       const left = evaluation.clients?.dependencies?.filter(({ triedAt }) => triedAt === undefined).length ?? 0;

@@ -76,7 +76,7 @@ async function loadRuns({ config, env, logger, reloadable, ...context }: Monitor
       watches: context.watches.all,
       holder,
     },
-    { store: context.store.store, clusters: context.clusters.byName, diagnosis: context.diagnosis.forRuns },
+    { store: context.store.store, clusters: context.clusters.byName, diagnosis: context.diagnosis },
   );
 }
 

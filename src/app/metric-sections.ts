@@ -1,10 +1,10 @@
-import { SNAPSHOT_FAMILIES } from "../backup/take/snapshot-metrics.ts";
 import type { FamilyDeclaration } from "../exporter/collector.ts";
 import { compat } from "../exporter/compat.ts";
 import { PASSTHROUGH_FAMILIES } from "../exporter/native/passthrough.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import { SCRAPE_FAMILIES } from "../exporter/scrape-families.ts";
 import { createSelfMetrics } from "../exporter/self.ts";
+import { FEATURES } from "../features/index.ts";
 import { RUN_FAMILIES } from "../runs/metrics/run-metrics.ts";
 import { SCHEDULE_FAMILIES } from "../runs/metrics/schedule-metrics.ts";
 import { SLACK_FAMILIES } from "../slack/metrics.ts";
@@ -55,11 +55,7 @@ export async function metricsSections(): Promise<readonly MetricsSection[]> {
       help: "Present when `schedule` is configured. The store holds them, so they survive a restart and all replicas report the same values. They reset when `when` or `timeZone` changes.",
       families: Object.values(SCHEDULE_FAMILIES),
     },
-    {
-      title: "Scheduled snapshots",
-      help: "Present for each destination with `take`; they cover only this process. Whether a backup exists is reported by the collector `backup`.",
-      families: Object.values(SNAPSHOT_FAMILIES),
-    },
+    ...FEATURES.flatMap(({ subsystem }) => subsystem?.metrics ?? []),
     {
       title: "Slack",
       help: "Traffic between sealwatch and Slack. Present when Slack is configured.",

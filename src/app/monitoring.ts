@@ -1,10 +1,9 @@
-import type { AgentState } from "../backup/take/agent.ts";
-import { snapshotFamilies } from "../backup/take/snapshot-metrics.ts";
 import type { Config } from "../config/schema.ts";
 import type { Collector } from "../exporter/collector.ts";
 import { createCallRecorder } from "../exporter/probe-history.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import { createVitals, type Vitals } from "../exporter/vitals.ts";
+import type { RunningSubsystem } from "../features/feature.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { RunMetrics } from "../runs/metrics/run-metrics.ts";
 import { scheduleFamilies, type ScheduleState } from "../runs/metrics/schedule-metrics.ts";
@@ -14,8 +13,6 @@ import type { SlackMetrics } from "../slack/metrics.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
 import { createBackupWatches, type BackupWatches } from "./backups.ts";
 import { loginDependencies, openClusters, type Clusters } from "./clusters.ts";
-import { hardeningOptions } from "./hardening.ts";
-import { createKeyWatches, type KeyWatches } from "./kms-keys.ts";
 import { createExporter, openRunMetrics, openSlackMetrics, selfGauges, type Exporter } from "./metrics.ts";
 import { openDiagnosis, type Diagnoses, type DiagnosisOptions } from "./open-diagnosis.ts";
 import { createSubsystems, subsystemFamily, whyNoStore, type Subsystems } from "./subsystems.ts";
@@ -50,7 +47,6 @@ export type MonitoringContext = MonitoringOptions & {
   readonly store: DeferredStore;
   readonly clusters: Clusters;
   readonly watches: BackupWatches;
-  readonly kmsKeys: KeyWatches;
   readonly collectors: readonly Collector[];
   /** The one diagnosis that metrics, runs, Slack and the web pages share. */
   readonly diagnosis: Diagnoses;
@@ -60,10 +56,8 @@ export type MonitoringContext = MonitoringOptions & {
   readonly bot: { slack: SlackBot | undefined };
   /** As the subsystem `schedule` last saw them. */
   readonly schedules: { states: readonly ScheduleState[] };
-  /** `agents` is undefined unless the subsystem `snapshots` runs. */
-  readonly snapshots: {
-    agents?: { readonly states: () => readonly AgentState[]; readonly follow: () => void } | undefined;
-  };
+  /** The features' subsystems that run, by name. */
+  readonly running: Map<string, RunningSubsystem>;
   /** `service` is undefined unless the subsystem `logs` runs. */
   readonly logs: { service?: ServerLogs };
   readonly exporter: Exporter;
@@ -88,13 +82,11 @@ export function openMonitoring(options: MonitoringOptions): MonitoringContext {
   const drills = createDrillRecords(store.store.records);
   const environment = { env, clusters: clusters.byName, records: store.store.records, storeOpened: store.opened };
   const watches = createBackupWatches(config.clusters, environment, logger, drills);
-  const kmsKeys = createKeyWatches(config.clusters, { env }, logger);
   const logs: MonitoringContext["logs"] = {};
-  const diagnosis = diagnosisOf(options, store, { backups: watches.all, keys: kmsKeys.all, logs });
+  const diagnosis = diagnosisOf(options, store, { backups: watches.all, logs });
   // All collectors, because a reload may enable any of them.
   const collectors = createCollectors({
     backups: watches.all,
-    kmsKeys: kmsKeys.all,
     diagnosis: diagnosis.forScrapes,
     leaseWalk: {
       clusters: clusters.all,
@@ -104,13 +96,13 @@ export function openMonitoring(options: MonitoringOptions): MonitoringContext {
       timers: systemTimers,
       logger,
     },
-    hardening: hardeningOptions(options, clusters.all, watches.all),
+    opened: diagnosis.features.flatMap((each) => each.collectors?.(clusters.all, watches.all) ?? []),
   });
   const runMetrics = openRunMetrics(reloadable, logger);
   const slackMetrics = openSlackMetrics(config, logger);
   const bot: MonitoringContext["bot"] = { slack: undefined };
   const schedules: MonitoringContext["schedules"] = { states: [] };
-  const snapshots: MonitoringContext["snapshots"] = {};
+  const running: MonitoringContext["running"] = new Map();
   const vitals = createVitals(systemClock);
   const exporter = createExporter({
     observe: vitals.note,
@@ -122,13 +114,18 @@ export function openMonitoring(options: MonitoringOptions): MonitoringContext {
     gauges: selfGauges(reloadable, schedules),
     families: async () => {
       const collected = await Promise.all([runMetrics.families(store.store), slackMetrics?.families(bot.slack) ?? []]);
-      const taken = snapshotFamilies(snapshots.agents?.states() ?? []);
-      return [subsystemFamily(parts.status()), ...scheduleFamilies(schedules.states), ...taken, ...collected.flat()];
+      const ofFeatures = [...running.values()].flatMap(({ families }) => families());
+      return [
+        subsystemFamily(parts.status()),
+        ...scheduleFamilies(schedules.states),
+        ...ofFeatures,
+        ...collected.flat(),
+      ];
     },
     logger,
   });
-  const metrics = { runMetrics, slackMetrics, schedules, snapshots, exporter, vitals };
-  return { ...options, ...metrics, parts, store, clusters, watches, kmsKeys, collectors, diagnosis, bot, logs };
+  const metrics = { runMetrics, slackMetrics, schedules, running, exporter, vitals };
+  return { ...options, ...metrics, parts, store, clusters, watches, collectors, diagnosis, bot, logs };
 }
 
 function diagnosisOf(
@@ -148,17 +145,10 @@ function diagnosisOf(
   });
 }
 
-/** Applies a reloaded configuration to the watches of backups and keys, the clusters and the collectors. */
-export async function applyConfig({
-  reloadable,
-  clusters,
-  watches,
-  kmsKeys,
-  exporter,
-}: MonitoringContext): Promise<void> {
+/** Applies a reloaded configuration to the watches of backups, the clusters and the collectors. */
+export async function applyConfig({ reloadable, clusters, watches, exporter }: MonitoringContext): Promise<void> {
   const { clusters: configured } = reloadable.config.current();
   watches.follow(configured);
-  kmsKeys.follow(configured);
   const following = clusters.follow(configured);
   exporter.follow();
   await following;

@@ -1,4 +1,3 @@
-import type { KmsKeyReader } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
 import { storedName } from "../config/environment.ts";
 import type { Config } from "../config/schema.ts";
@@ -10,19 +9,18 @@ import type { FiringAlerts } from "../diagnosis/evaluation/firing.ts";
 import type { Reads, Sources } from "../diagnosis/observation/reads.ts";
 import { createStoredMemory, type DiagnosisStore, type StoredMemory } from "../diagnosis/stored-memory.ts";
 import { usedCollectors } from "../exporter/modules.ts";
-import type { KeyWatch } from "../kms/watch.ts";
+import type { OpenFeature, Poll } from "../features/feature.ts";
+import { FEATURES } from "../features/index.ts";
 import { cachedRead } from "../lib/cache.ts";
 import { abortable, finishesInTime, withDeadline } from "../lib/deadline.ts";
 import type { Logger } from "../lib/logger.ts";
 import { buildName } from "../lib/package/files.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
 import { siteOf, withOperator } from "../vocabulary/site.ts";
-import { createRecordedPromotions } from "../runs/runner/recorded-promotions.ts";
 import { createRecordedRuns } from "../runs/runner/recorded-runs.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { hasLogSource } from "./log-targets.ts";
 import { createOperatorReader } from "./read-operator.ts";
-import { createDeliverySources } from "./secret-delivery.ts";
 import type { ServerLogs } from "./server-logs.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import { lateStore, type ViewStore } from "./view-store.ts";
@@ -38,11 +36,8 @@ export type DiagnosisOptions = {
   /** Only the server has watches. Any other process reads the state that the server stores. */
   readonly watches?: {
     readonly backups: readonly BackupWatch[];
-    readonly keys: readonly KeyWatch[];
     readonly logs?: { readonly service?: ServerLogs };
   };
-  /** Reads the KMS keys, for a command that queries them anyway. */
-  readonly readKeys?: KmsKeyReader["request"] | undefined;
 };
 
 /** One diagnosis with one memory, for three kinds of caller. */
@@ -51,9 +46,11 @@ export type Diagnoses = {
   readonly forScrapes: Diagnosis;
   /** Adds the firing alerts, and the settings for commands. */
   readonly forStatus: Diagnosis;
-  /** Queries the KMS at every poll, because a restart may follow. */
+  /** Uses no watch of a feature, because a restart may follow. */
   readonly forRuns: Diagnosis;
   readonly memory: StoredMemory;
+  /** The features as this process has opened them. */
+  readonly features: readonly OpenFeature[];
   /** Reports the result of every poll. Returns the function that unsubscribes. */
   readonly subscribe: (listener: (evaluation: Evaluation) => void) => () => void;
 };
@@ -63,35 +60,37 @@ const STORE_MS = 2000;
 const LOGS_MS = 2500;
 const STORED_LOGS_MS = 500;
 const AUDIT_LOGS_MS = 1700;
-const DELIVERY_MS = 2500;
 const RECALL_MS = 1000;
 const RECALL_EVERY_MS = 15_000;
 
 /** The diagnosis of every process: the server, `status`, `doctor` and a run in the terminal. Opens nothing. */
 export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
-  const { config, memories: store, logger, watches } = options;
+  const { config, env, memories: store, logger, watches } = options;
   const memory = createStoredMemory({ store, version: buildName(), timers: systemTimers, logger });
-  const delivery = createDeliverySources(config, options.env, watches === undefined ? DELIVERY_MS : 0);
+  const features = FEATURES.flatMap(
+    ({ open }) => open?.({ config, env, logger, isServer: watches !== undefined }) ?? [],
+  );
   const { subscribe, ...diagnosis } = withListeners(
     createDiagnosis(watches === undefined ? withPeriodicReload(memory) : memory),
   );
-  const [runsOf, keysOf, logsOf] = [runSource(options), keySource(options), logSource(options)];
-  const operatorOf = createOperatorReader(config, options.env);
-  const create = (storeMs: number, isFresh: () => boolean): Diagnosis =>
-    withSources({ ...diagnosis, refreshDelivery: delivery.refresh }, ({ cluster, cluster: { name }, collectors }) => ({
+  const [readRuns, logsOf] = [createRecordedRuns(), logSource(options)];
+  const operatorOf = createOperatorReader(config, env);
+  const create = (reader: Poll["reader"]): Diagnosis => {
+    const view = viewWithin(options.view, reader === "scrape" ? SCRAPE_STORE_MS : STORE_MS);
+    return withSources(diagnosis, ({ cluster, cluster: { name }, collectors }) => ({
+      ...(Object.assign({}, ...features.map(({ sources }) => sources?.({ cluster: name, reader, view }))) as Sources),
       logs: logsOf(cluster),
       auditDevice: config().auditLog?.recoverErrors,
       backups: backupsOf(options, name),
-      keys: keysOf(name, isFresh()),
-      delivery: delivery.sourceOf(name),
-      ...runsOf(storedName(config(), name), storeMs),
+      runs: async (since) =>
+        (await view(async ({ runs }) => await readRuns(runs, storedName(config(), name), since))) ?? [],
       records: options.records,
       unreadRestarts: async (at) => unreadRestarts((await diagnosis.lastLayout(name)).raftHistory?.value, at),
       collectors: collectors ?? usedCollectors(config()),
       thresholds: config().thresholds,
     }));
-  // The KMS key watches run only if the collector `kms-key` is enabled.
-  const shown = create(STORE_MS, () => !usedCollectors(config()).has("kms-key"));
+  };
+  const shown = create("status");
   const poll: Diagnosis["poll"] = async (reads) => {
     const [evaluation, alerts] = await Promise.all([shown.poll(reads), readAlerts(options, reads.cluster.name)]);
     const settings = config().clusters.find(({ name }) => name === reads.cluster.name);
@@ -103,10 +102,11 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
     return { ...evaluation, alerts, site: needsPods ? withOperator(site, await operatorOf(settings.name)) : site };
   };
   return {
-    forScrapes: create(SCRAPE_STORE_MS, () => false),
+    forScrapes: create("scrape"),
     forStatus: { ...shown, poll },
-    forRuns: create(STORE_MS, () => true),
+    forRuns: create("run"),
     memory,
+    features,
     subscribe,
   };
 }
@@ -163,21 +163,11 @@ function backupsOf({ config, watches }: DiagnosisOptions, name: string): Sources
   return config().clusters.some((each) => each.name === name && each.backups.length > 0) ? undefined : () => [];
 }
 
-function runSource({
-  view,
-}: DiagnosisOptions): (cluster: string, withinMs: number) => Pick<Sources, "runs" | "promotions"> {
-  const [readRuns, readPromotions] = [createRecordedRuns(), createRecordedPromotions()];
-  return (cluster, timeoutMs) => {
-    const inTime = async <T>(reading: Promise<readonly T[] | undefined>): Promise<readonly T[]> =>
-      (await withDeadline(reading, { timers: systemTimers, timeoutMs }, () => {
-        throw lateStore();
-      })) ?? [];
-    return {
-      runs: async (since) => await inTime(view(async ({ runs }) => await readRuns(runs, cluster, since))),
-      promotions: async () =>
-        (await inTime(view(async ({ runs }) => await readPromotions(runs)))).filter((each) => each.cluster !== cluster),
-    };
-  };
+function viewWithin(view: ViewStore, timeoutMs: number): ViewStore {
+  return async (read) =>
+    await withDeadline(view(read), { timers: systemTimers, timeoutMs }, () => {
+      throw lateStore();
+    });
 }
 
 /**
@@ -203,34 +193,6 @@ function logSource({ config, env, view, watches }: DiagnosisOptions): (cluster: 
       const read = logs.current(name);
       void logs.pause(name);
       return read;
-    };
-  };
-}
-
-function keySource({
-  config,
-  env,
-  watches,
-  readKeys,
-}: DiagnosisOptions): (cluster: string, isFresh: boolean) => Sources["keys"] {
-  const settings = {
-    get clusters() {
-      return config().clusters;
-    },
-  };
-  let services: KmsKeyReader | undefined;
-  return (name, isFresh) => {
-    if (!config().clusters.some((each) => each.name === name && (each.kmsKeys ?? []).length > 0)) return undefined;
-    return async ({ signal, timeoutMs }) => {
-      if (readKeys !== undefined) return await readKeys(name, { signal });
-      if (watches !== undefined && !isFresh)
-        return watches.keys.filter(({ cluster }) => cluster === name).map(({ report }) => report());
-      services ??= (await import("./kms-keys.ts")).createKeyServices(
-        settings,
-        { env },
-        { timeoutMs, isStateOnly: true },
-      );
-      return await services.request(name, { signal });
     };
   };
 }

@@ -2,7 +2,6 @@ import { pollUntilDecided } from "../diagnosis/poll-until-decided.ts";
 import { withOfferedRunbook } from "../diagnosis/advice/offered-runbook.ts";
 import { createReporter, type Reporter } from "../diagnosis/reports/reporter.ts";
 import { limitDutyCycle } from "../lib/cache.ts";
-import { resolveSecretPrefix } from "../vocabulary/secret-prefix.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { createPollCluster, createReadAnew } from "./diagnose.ts";
 import type { MonitoringContext } from "./monitoring.ts";
@@ -27,8 +26,7 @@ export function openReporter({ diagnosis, reloadable, env, logger }: MonitoringC
   const reporter = createReporter({
     poll: async (cluster) => await pollUntilDecided(async () => await poll(cluster, { signal }), waiting),
     readAnew: async (cluster) => await readAnew(cluster, { signal }),
-    secretPrefixes: (name) =>
-      (config().clusters.find((each) => each.name === name)?.clients?.secrets ?? []).map(resolveSecretPrefix),
+    configOf: (name) => config().clusters.find((each) => each.name === name),
     fitNextAction: (view) => withOfferedRunbook(view, reloadable.runbooks.current()),
     clock: systemClock,
   });
@@ -45,5 +43,5 @@ export function openReporter({ diagnosis, reloadable, env, logger }: MonitoringC
   };
 }
 
-/** The expiry report needs neither backups nor logs, and it queries the KMS keys directly. */
-const NO_WATCHES = { backups: [], keys: [] };
+/** The expiry report needs neither backups nor logs. */
+const NO_WATCHES = { backups: [] };

@@ -2,9 +2,9 @@ import express, { type Request, type RequestHandler, type Router } from "express
 import { registryFor } from "../actions/registry.ts";
 import { readFiringAlerts } from "../alerting/firing-alerts.ts";
 import { channelOf } from "../config/sections/slack.ts";
-import { withoutLogs } from "../diagnosis/logs/without-logs.ts";
 import { buildStatusView } from "../diagnosis/views/status-view.ts";
 import { usedCollectors } from "../exporter/modules.ts";
+import { FEATURES } from "../features/index.ts";
 import { createIncidents } from "../incidents/read-incidents.ts";
 import { cacheFirstSuccess } from "../lib/cache.ts";
 import { siteOf, type Site } from "../vocabulary/site.ts";
@@ -12,7 +12,6 @@ import { trimTrailingSlashes } from "../lib/slashes.ts";
 import type { Role } from "../people/access/person.ts";
 import { shortagesOf } from "../runs/engine/approver-shortage.ts";
 import { hasRole } from "../web/api-access.ts";
-import { createClusterReader } from "../web/cluster-reader.ts";
 import { createMeasure } from "../web/measure.ts";
 import { createWebRouter } from "../web/router.ts";
 import type { SignIn } from "../web/sign-in/sign-in.ts";
@@ -28,7 +27,7 @@ type WebContext = MonitoringContext & { readonly runs: LazyRunService };
 
 type OpenWeb = { readonly router: Router; readonly hasRole: (request: Request, role: Role) => Promise<boolean> };
 
-/** The pages and, if people can sign in, the API and the MCP endpoint. `address` is where the server listens. */
+/** The pages and, if people can sign in, the API and the features' routes. `address` is where the server listens. */
 export async function openWeb(context: WebContext, address: string): Promise<OpenWeb> {
   const { config, env, reloadable, store, runs, logger, parts, schedules } = context;
   const publicUrl = trimTrailingSlashes(config.externalUrl ?? address);
@@ -37,11 +36,19 @@ export async function openWeb(context: WebContext, address: string): Promise<Ope
   const exportRun: ExportRun = async (runId, format, audience) =>
     await readExport({ store: store.store, runs: await runs.load(), config, env }, runId, format, audience);
   const router = express.Router();
+  const routes = FEATURES.flatMap((feature) => feature.routes ?? []);
   if (signIn === undefined)
-    router.all(["/api/*path", "/mcp"], (_request, response) => void response.status(404).json(NO_SIGN_IN));
+    router.all(
+      ["/api/*path", ...routes.map(({ path }) => path)],
+      (_request, response) => void response.status(404).json(NO_SIGN_IN),
+    );
   else {
     router.use("/api", await openApi(context, { ...sources, signIn, exportRun }));
-    router.use("/mcp", assistants(sources, signIn));
+    for (const { path, open } of routes)
+      router.use(
+        path,
+        openAtFirstRequest(async () => await open(sources, signIn)),
+      );
   }
   const { slack } = config;
   const errors = (): readonly string[] => [
@@ -140,22 +147,7 @@ function sourcesOf(context: WebContext): Sources {
   };
 }
 
-/** The MCP endpoint. The MCP library is loaded at the first request. */
-function assistants(sources: Sources, signIn: SignIn): RequestHandler {
-  const open = cacheFirstSuccess(async () => {
-    const [{ createAssistantRouter }, { allMetrics }] = await Promise.all([
-      import("../assistant/router.ts"),
-      import("./metric-sections.ts"),
-    ]);
-    const reach = {
-      ...sources,
-      runs: { ...sources.runs, start: signIn.runs.start },
-      poll: createClusterReader(async (cluster) => withoutLogs(await sources.poll(cluster)), systemClock),
-      metrics: allMetrics,
-      publicUrl: signIn.publicUrl,
-      timers: systemTimers,
-    };
-    return createAssistantRouter(reach, signIn);
-  });
-  return (request, response, next) => void open().then((real) => real(request, response, next), next);
+function openAtFirstRequest(open: () => Promise<RequestHandler>): RequestHandler {
+  const opened = cacheFirstSuccess(open);
+  return (request, response, next) => void opened().then((real) => real(request, response, next), next);
 }

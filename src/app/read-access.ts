@@ -3,8 +3,8 @@ import type { ExamineReadAccess } from "../actions/services.ts";
 import type { Config } from "../config/schema.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import { createCollectors } from "../exporter/registry.ts";
+import { FEATURES } from "../features/index.ts";
 import type { SecretEnvironment } from "../lib/files/read-secret.ts";
-import { resolveSecretPrefix } from "../vocabulary/secret-prefix.ts";
 import {
   isRequired,
   mergePolicy,
@@ -13,7 +13,6 @@ import {
   withinScope,
   type PolicyRule,
 } from "../vocabulary/vault-policy.ts";
-import { secretMetadataPolicy } from "../vault/endpoints/kv.ts";
 import { pkiPolicy } from "../vault/endpoints/pki.ts";
 import { TOKEN_LOOKUP_POLICY } from "../vault/endpoints/tokens.ts";
 import { mayHaveAuditLog } from "./log-targets.ts";
@@ -64,11 +63,11 @@ function policyOfErrors({ auditLog }: Pick<Config, "auditLog">): readonly Policy
   return device === undefined ? [] : [{ path: `sys/audit-hash/${device}`, capabilities: ["update"], isOptional: true }];
 }
 
-/** The policy rules that the diagnosis needs for the PKI mounts, tokens and secrets of `clusters[].clients`. */
+/** The policy rules that the diagnosis needs for `clusters[].clients`. */
 export function policyOfClients({ clients }: Pick<Config["clusters"][number], "clients">): readonly PolicyRule[] {
   return [
     ...(clients?.pkiMounts ?? USUAL_PKI_MOUNTS).flatMap((mount) => pkiPolicy(`${mount}/`)),
     ...((clients?.tokens.length ?? 0) > 0 ? [TOKEN_LOOKUP_POLICY] : []),
-    ...(clients?.secrets ?? []).map(resolveSecretPrefix).flatMap(secretMetadataPolicy),
+    ...FEATURES.flatMap(({ diagnosisPolicy }) => diagnosisPolicy?.({ clients }) ?? []),
   ];
 }

@@ -1,6 +1,8 @@
 import type { Slack } from "../config/sections/slack.ts";
 import { DEFAULT_STORE_PATH, type StoreConfig } from "../config/sections/store.ts";
 import type { SecretSource } from "../config/sections/values.ts";
+import type { FeatureSubsystem } from "../features/feature.ts";
+import { FEATURES } from "../features/index.ts";
 import { wait } from "../lib/clock.ts";
 import { finishesInTime } from "../lib/deadline.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
@@ -46,7 +48,7 @@ export function startSubsystems(options: SubsystemContext): void {
   const afterMs = config.store.pruneAfter;
   if (afterMs !== undefined) parts.begin(pruningSubsystem(store.store, { afterMs, clock: systemClock, logger }));
   startScheduler(options);
-  syncSnapshotAgents(options);
+  followFeatures(options);
   startLogs(options);
 }
 
@@ -60,29 +62,34 @@ export function startScheduler(context: ServerContext): void {
   parts.begin({ name: "schedule", needs: "store", start: () => {}, check });
 }
 
-/** Starts the subsystem once a destination has `take`, and applies a reload to it. It works without the store. */
-export function syncSnapshotAgents(context: ServerContext): void {
-  const { parts, reloadable, snapshots } = context;
-  snapshots.agents?.follow();
-  const isWanted = reloadable.config
-    .current()
-    .clusters.some(({ backups }) => backups.some(({ take }) => take !== undefined));
-  if (!isWanted || parts.status().some(({ name }) => name === "snapshots")) return;
-  let stopAgents: (() => Promise<void>) | undefined;
-  parts.begin({
-    name: "snapshots",
+/** Starts each feature's subsystem once it is configured, and applies a reload to those that run. */
+export function followFeatures(context: ServerContext): void {
+  const { parts, reloadable, running } = context;
+  for (const { follow } of running.values()) follow();
+  for (const subsystem of FEATURES.flatMap((feature) => feature.subsystem ?? []))
+    if (
+      subsystem.isConfigured(reloadable.config.current()) &&
+      parts.status().every(({ name }) => name !== subsystem.name)
+    )
+      parts.begin(featureSubsystem(subsystem, context));
+}
+
+function featureSubsystem({ name, open }: FeatureSubsystem, context: ServerContext): Subsystem {
+  const { running } = context;
+  return {
+    name,
     needs: "discovery",
     start: async () => {
-      const agents = (await import("./snapshot-agents.ts")).createSnapshotAgents(context);
-      agents.follow();
-      snapshots.agents = agents;
-      stopAgents = agents.stop;
+      const opened = await open(context);
+      opened.follow();
+      running.set(name, opened);
     },
     stop: async () => {
-      snapshots.agents = undefined;
-      await stopAgents?.();
+      const opened = running.get(name);
+      running.delete(name);
+      await opened?.stop();
     },
-  });
+  };
 }
 
 function storeSubsystem({ config, env, logger, store, diagnosis, holder }: SubsystemContext): Subsystem {

@@ -1,6 +1,6 @@
 import type { Timers } from "../lib/clock.ts";
 import { createPeriodicTask } from "../lib/periodic-task.ts";
-import type { DrillRecord } from "./drill/record.ts";
+import type { DrillRecord } from "./drill-record.ts";
 
 /** Undefined if the store cannot be read. */
 export type LastDrill = DrillRecord | "never" | undefined;

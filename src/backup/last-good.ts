@@ -5,7 +5,7 @@ import { FailureError, toFailure } from "../lib/failure.ts";
 import { suggestion } from "../lib/nearest.ts";
 import type { BackupListing, BackupObject, Flaw } from "./listing.ts";
 import type { DestinationClient, BackupStorage } from "./destination-client.ts";
-import type { DrillRecord } from "./drill/record.ts";
+import type { DrillRecord } from "./drill-record.ts";
 import { createOriginCheck, type RestoreOwner } from "./origin-check.ts";
 import { readBackup } from "./read-backup.ts";
 import { InvalidSnapshotError, type VerifiedSnapshot } from "./read-snapshot.ts";

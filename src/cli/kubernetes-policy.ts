@@ -3,11 +3,9 @@ import { kubernetesNeedsFor } from "../actions/policy.ts";
 import { registryFor } from "../actions/registry.ts";
 import type { Settings } from "../app/load-settings.ts";
 import { podLogLocation } from "../app/log-targets.ts";
-import { scratchPodGrants } from "../backup/drill/pod/grants.ts";
 import type { Config } from "../config/schema.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
-import { usedCollectors } from "../exporter/modules.ts";
-import { deliveryGrants } from "../vocabulary/delivery-grants.ts";
+import { FEATURES } from "../features/index.ts";
 import { grantsFor, ownObjectsOf, PERMISSIONS, type Grant } from "../vocabulary/kubernetes-role.ts";
 import { withIncluded } from "../runbook/catalog/load.ts";
 
@@ -20,24 +18,20 @@ export function kubernetesGrants({ runbooks, config }: InUse, name: string): rea
   const { kubernetes } = cluster;
   const sources = { runbooks: withIncluded(runbooks), ...registryFor(config.calls) };
   return distinct([
-    ...discoveryGrants(cluster, config),
+    ...discoveryGrants(cluster),
     ...podLogGrants(cluster, config),
-    ...placementGrants(cluster, config),
     ...cronJobGrants(cluster),
-    ...deliveryGrants(cluster.secretDelivery),
-    ...scratchPodGrants(cluster),
+    ...FEATURES.flatMap((feature) => feature.kubernetesGrants?.(cluster, config) ?? []),
     ...(kubernetes === undefined
       ? []
       : grantsFor(kubernetesNeedsFor(sources, kubernetes), kubernetes, ownObjectsOf(kubernetes, cluster))),
   ]);
 }
 
-function discoveryGrants({ discovery }: ClusterConfig, config: Config): readonly Grant[] {
+function discoveryGrants({ discovery }: ClusterConfig): readonly Grant[] {
   if (discovery?.type !== "kubernetes") return [];
   const { namespace } = discovery;
-  const pods = (["list", "watch"] as const).map((verb) => ({ verb, apiGroup: "", resource: "pods", namespace }));
-  const policies = { verb: "list", apiGroup: "networking.k8s.io", resource: "networkpolicies", namespace } as const;
-  return usedCollectors(config).has("hardening") ? [...pods, policies] : pods;
+  return (["list", "watch"] as const).map((verb) => ({ verb, apiGroup: "", resource: "pods", namespace }));
 }
 
 function podLogGrants(cluster: ClusterConfig, config: Config): readonly Grant[] {
@@ -46,13 +40,6 @@ function podLogGrants(cluster: ClusterConfig, config: Config): readonly Grant[] 
   // Discovery alone does not tell the names of the pods.
   const own = cluster.kubernetes && ownObjectsOf(cluster.kubernetes, cluster);
   return grantsFor([PERMISSIONS.getPod, PERMISSIONS.getLog], { namespace, statefulSet: "", selfHealing: [] }, own);
-}
-
-function placementGrants({ discovery, kubernetes }: ClusterConfig, { exporter }: Config): readonly Grant[] {
-  const { namespace } = (discovery?.type === "kubernetes" ? discovery : kubernetes) ?? {};
-  if (namespace === undefined || exporter.hardening?.kubernetesNodes !== true) return [];
-  const pods = discovery?.type === "kubernetes" ? [] : [PERMISSIONS.getPod];
-  return grantsFor([...pods, PERMISSIONS.getHost], { namespace, statefulSet: "", selfHealing: [] });
 }
 
 function cronJobGrants({ backups }: ClusterConfig): readonly Grant[] {

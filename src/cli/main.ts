@@ -1,11 +1,11 @@
 import { Command, CommanderError, Option } from "commander";
 import type { ConfigSettings } from "../app/load-settings.ts";
 import type { ServeFlags } from "../app/monitoring.ts";
+import { FEATURES } from "../features/index.ts";
 import { packageVersion } from "../lib/package/files.ts";
 import type { ChannelKinds } from "../slack/setup/needs.ts";
 import { addAuditLogCommands } from "./audit-log-commands.ts";
 import { addDoctorCommand } from "./doctor-command.ts";
-import { addDrillCommands } from "./drill-commands.ts";
 import { addHelp } from "./help/add-help.ts";
 import { HELP_FORMAT } from "./help/format.ts";
 import { overview } from "./help/overview.ts";
@@ -73,13 +73,13 @@ export function createProgram(cli: Cli): Command {
   addPeopleCommands(program, cli);
   addRunbookCommands(program, cli);
   addSnapshotCommands(program, cli);
-  addDrillCommands(program, cli);
   addStoreCommands(program, cli);
   addInitCommand(program, cli);
   addSetupCommands(program, cli);
   addAlertsCommand(program, cli);
   addSlackCommands(program, cli);
   addAuditLogCommands(program, cli);
+  for (const { addCommands } of FEATURES) addCommands?.(program, cli);
   addHelp(program);
   return program;
 }

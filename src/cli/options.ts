@@ -4,7 +4,7 @@ import { shellWord } from "../lib/shell-word.ts";
 import type { Io } from "./io.ts";
 import type { RemoteTerminal } from "./run/run-access.ts";
 import type { RunTerminal } from "./run/run-terminal.ts";
-import { withSettings, type Env } from "./settings.ts";
+import type { Env } from "./settings.ts";
 
 /** `done` records the exit code. */
 export type Cli = {
@@ -63,6 +63,8 @@ export async function withTerminal(
   task: (terminal: RunTerminal) => Promise<number>,
 ): Promise<void> {
   const { io, env, signal, done } = cli;
+  // The features import this file, and the settings import the features.
+  const { withSettings } = await import("./settings.ts");
   done(await withSettings(cli, config, async (settings) => await task({ io, settings, env, idTokenFile, signal })));
 }
 

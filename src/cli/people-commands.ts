@@ -2,29 +2,14 @@ import { Argument, type Command } from "commander";
 import { withClusterTerminal } from "./cluster-terminal.ts";
 import { complete, COMPLETION_SCRIPTS } from "./completion.ts";
 import { EXIT } from "./io.ts";
-import {
-  configOption,
-  idTokenOption,
-  jsonOption,
-  serverOption,
-  withTerminal,
-  type Cli,
-  type WithConfig,
-} from "./options.ts";
+import { configOption, idTokenOption, jsonOption, serverOption, type Cli, type WithConfig } from "./options.ts";
 import type { LoginOptions } from "./subcommands/login.ts";
 import type { SilenceFlags } from "./subcommands/silence.ts";
 
-/** The commands that a person on call needs besides runs: their sign-in, their assistant, silences and their shell. */
+/** The commands that a person on call needs besides runs: their sign-in, silences and their shell. */
 export function addPeopleCommands(program: Command, cli: Cli): void {
   addSignIn(program, cli);
   addSilence(program, cli);
-  program
-    .command("mcp")
-    .addOption(configOption(cli.env))
-    .addOption(idTokenOption(cli.env))
-    .action(
-      async (options: WithConfig) => await withTerminal(cli, options, (await import("./subcommands/mcp.ts")).mcp),
-    );
   program
     .command("completion")
     .addArgument(new Argument("<shell>").choices(Object.keys(COMPLETION_SCRIPTS)))

@@ -3,14 +3,12 @@ import { configOption, jsonOption, type Cli, type WithConfig } from "./options.t
 import { withSettings } from "./settings.ts";
 import type { FetchFlags } from "./subcommands/snapshot-fetch.ts";
 import type { InspectFlags } from "./subcommands/snapshot-inspect.ts";
-import type { RetentionFlags } from "./subcommands/snapshot-retention.ts";
 
 export function addSnapshotCommands(program: Command, cli: Cli): void {
   const snapshot = program.command("snapshot");
   addSave(snapshot, cli);
   addInspect(snapshot, cli);
   addFetch(snapshot, cli);
-  addRetention(snapshot, cli);
 }
 
 function addSave(snapshot: Command, cli: Cli): void {
@@ -78,19 +76,5 @@ function addFetch(snapshot: Command, cli: Cli): void {
       cli.done(
         await withSettings(loading, config, async (settings) => await snapshotFetch(cli, settings, file, flags)),
       );
-    });
-}
-
-function addRetention(snapshot: Command, cli: Cli): void {
-  snapshot
-    .command("retention")
-    .option("--cluster <name>", "Use this cluster. Required if you have several clusters")
-    .option("--from <destination>", "Show only the backup destination with this name in `clusters[].backups`")
-    .addOption(configOption(cli.env))
-    .addOption(jsonOption())
-    .action(async ({ config, ...flags }: RetentionFlags & WithConfig) => {
-      const { snapshotRetention } = await import("./subcommands/snapshot-retention.ts");
-      const loading = { ...cli, needsSecrets: false };
-      cli.done(await withSettings(loading, config, async (settings) => await snapshotRetention(cli, settings, flags)));
     });
 }

@@ -1,6 +1,5 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { suggestion } from "../lib/nearest.ts";
-import { resolveSecretPrefix } from "../vocabulary/secret-prefix.ts";
 import { NOBODY } from "../people/access/person.ts";
 import type { Config } from "./schema.ts";
 import { DESTINATION_KINDS, type Backup } from "./sections/backup/backup.ts";
@@ -34,14 +33,12 @@ export function checkNames({
       "cluster",
       clusters.map(({ name }, index) => ({ path: ["clusters", index, "name"], value: name })),
     ),
-    ...clusters.flatMap(({ nodes, backups, kmsKeys = [], clients }, index) => [
+    ...clusters.flatMap(({ nodes, backups, clients }, index) => [
       ...duplicates("node of this cluster", field(["clusters", index, "nodes"], nodes, "name")),
       ...duplicates("node of this cluster", field(["clusters", index, "nodes"], nodes, "address")),
       ...duplicates("node of this cluster", field(["clusters", index, "nodes"], nodes, "raftNodeId")),
       ...duplicates("backup of this cluster", field(["clusters", index, "backups"], backups, "name")),
-      ...duplicates("key of this cluster", field(["clusters", index, "kmsKeys"], kmsKeys, "name")),
       ...duplicates("token", field(["clusters", index, "clients", "tokens"], clients?.tokens ?? [], "name")),
-      ...duplicates("entry", field(["clusters", index, "clients", "secrets"], resolvedPrefixes(clients), "prefix")),
       ...duplicates("canary", field(["clusters", index, "clients", "canaries"], clients?.canaries ?? [], "name")),
     ]),
     ...duplicates("schedule", field(["schedule"], schedule, "name")),
@@ -86,11 +83,7 @@ function withoutNone(named: readonly Named[]): readonly Named[] {
   return named.filter(({ value }) => value !== NOBODY);
 }
 
-function resolvedPrefixes(clients: Config["clusters"][number]["clients"]): readonly { readonly prefix: string }[] {
-  return (clients?.secrets ?? []).map((each) => ({ prefix: resolveSecretPrefix(each).name }));
-}
-
-function field<K extends string>(
+export function field<K extends string>(
   base: DocumentPath,
   items: readonly { readonly [key in K]?: string | undefined }[],
   key: K,
@@ -98,7 +91,7 @@ function field<K extends string>(
   return items.map((item, index) => ({ path: [...base, index, key], value: item[key] }));
 }
 
-function duplicates(what: string, named: readonly Named[]): readonly ConfigProblem[] {
+export function duplicates(what: string, named: readonly Named[]): readonly ConfigProblem[] {
   const seen = new Set<string>();
   return named.flatMap(({ path, value }) => {
     if (value === undefined) return [];
@@ -130,7 +123,7 @@ const TWO_OPERATORS =
   "`operatorToken` is given already; keep `operator` (a token for each approved call) or `operatorToken` (one for all)";
 
 function checkCluster(cluster: ClusterConfig, path: DocumentPath) {
-  const { nodes, discovery, token, auth, operator, operatorToken, backups, kmsKeys = [] } = cluster;
+  const { nodes, discovery, token, auth, operator, operatorToken, backups } = cluster;
   const noNodes = nodes.length === 0 && discovery === undefined;
   const raftAlone = nodes.length === 0 && discovery?.type === "raft";
   const both = token !== undefined && auth !== undefined;
@@ -150,7 +143,6 @@ function checkCluster(cluster: ClusterConfig, path: DocumentPath) {
     ...checkReadOnly(cluster, path),
     ...backups.flatMap((backup, at) => checkBackup(backup, [...path, "backups", at])),
     ...backups.flatMap((backup, at) => checkTake(backup, cluster, [...path, "backups", at])),
-    ...kmsKeys.flatMap(({ aws = {} }, at) => checkAwsKeys(aws, [...path, "kmsKeys", at, "aws"])),
   ];
 }
 
@@ -221,7 +213,7 @@ function checkTake(
   ];
 }
 
-function checkAwsKeys({ accessKeyId, secretAccessKey }: AwsKeys, path: DocumentPath): ConfigProblem[] {
+export function checkAwsKeys({ accessKeyId, secretAccessKey }: AwsKeys, path: DocumentPath): ConfigProblem[] {
   if ((accessKeyId === undefined) === (secretAccessKey === undefined)) return [];
   return [choiceProblem(path, "`accessKeyId` and `secretAccessKey` belong together; give both or neither")];
 }

@@ -5,11 +5,10 @@ import { formatFinding, type Finding } from "../lib/finding.ts";
 import { checkAccess } from "./check-access.ts";
 import { checkCalls } from "./check-calls.ts";
 import { checkClouds } from "./check-clouds.ts";
-import { checkKmsKeys } from "./check-kms-keys.ts";
 import { checkChoices, checkNames, checkSlack, type ConfigProblem } from "./check-config.ts";
 import { checkDestinations, withOthersPrefixes } from "./check-destinations.ts";
+import { checkFeatures } from "./check-features.ts";
 import { checkFiles } from "./check-files.ts";
-import { checkRestoreDrills } from "./check-restore-drill.ts";
 import { checkStatefulSets } from "./check-stateful-sets.ts";
 import { DEFAULT_CONFIG_FILE } from "./default-file.ts";
 import { configFromEnvironment, withEnvironment, withSavedToken, type CompletedConfig } from "./environment.ts";
@@ -138,12 +137,11 @@ async function validate(
     ...checkChoices(config),
     ...checkCalls(config),
     ...checkClouds(config),
-    ...checkKmsKeys(config),
-    ...checkRestoreDrills(config),
     ...checkAccess(config),
     ...checkSlack(config),
     ...(config.schedule.length === 0 ? [] : (await import("./timetable.ts")).checkTimings(config.schedule)),
     ...(await checkFiles(config, { env, readers })),
+    ...(await checkFeatures(config, { env, readers })),
     ...(await validateFurther(config)),
   ];
   return { config, problems };

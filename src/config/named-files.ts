@@ -54,7 +54,9 @@ export function secretsOf({
 }: Config): readonly ConfigReference<SecretSource>[] {
   return [
     ...loginsOf(clusters).flatMap(({ path, value }) => secretsOfAuth(value, path)),
-    ...awsSecretsOf(clusters),
+    ...clusters.flatMap(({ backups }, index) =>
+      backups.flatMap(({ s3 }, at) => awsSecretsOf(s3, ["clusters", index, "backups", at, "s3"])),
+    ),
     { path: ["store", "postgres", "password"], value: store.postgres?.password, severity: "error" },
     { path: ["slack", "appToken"], value: slack?.appToken, severity: "error" },
     { path: ["slack", "signingSecret"], value: slack?.signingSecret, severity: "error" },
@@ -101,19 +103,9 @@ export function secretsOfAuth(
 }
 
 /** Only warnings: a metric reports a bucket or a key that cannot be read yet. */
-function awsSecretsOf(clusters: Config["clusters"]): readonly ConfigReference<SecretSource>[] {
-  const holders = clusters.flatMap(
-    ({ backups, kmsKeys = [] }, index): { path: DocumentPath; keys: AwsKeys | undefined }[] => [
-      ...backups.map(({ s3 }, at) => ({ path: ["clusters", index, "backups", at, "s3"], keys: s3 })),
-      ...kmsKeys.map(({ aws }, at) => ({ path: ["clusters", index, "kmsKeys", at, "aws"], keys: aws })),
-    ],
-  );
-  return holders.flatMap(({ path, keys }) =>
-    (["accessKeyId", "secretAccessKey", "sessionToken"] as const).map((key): ConfigReference<SecretSource> => ({
-      path: [...path, key],
-      value: keys?.[key],
-      severity: "warning",
-    })),
+export function awsSecretsOf(keys: AwsKeys | undefined, path: DocumentPath): readonly ConfigReference<SecretSource>[] {
+  return (["accessKeyId", "secretAccessKey", "sessionToken"] as const).map((key) =>
+    warning([...path, key], keys?.[key]),
   );
 }
 
@@ -176,7 +168,7 @@ export function programsOf({ exec }: Config): readonly ConfigReference<string>[]
   ]);
 }
 
-function warning<T>(path: DocumentPath, value: T | undefined): ConfigReference<T> {
+export function warning<T>(path: DocumentPath, value: T | undefined): ConfigReference<T> {
   return { path, value, severity: "warning" };
 }
 
@@ -226,9 +218,7 @@ export function filesOfCalls({ calls }: Config) {
 
 /** Only warnings: discovery and listings retry, and the listed nodes are watched meanwhile. */
 export function kubeconfigsOf({ clusters }: Config): readonly ConfigReference<string>[] {
-  const holders = clusters.flatMap(({ discovery, kubernetes, backups, restoreDrill, secretDelivery }, index) => [
-    { path: ["clusters", index, "secretDelivery"], of: secretDelivery },
-    { path: ["clusters", index, "restoreDrill", "pod"], of: restoreDrill?.pod },
+  const holders = clusters.flatMap(({ discovery, kubernetes, backups }, index) => [
     { path: ["clusters", index, "kubernetes"], of: kubernetes },
     { path: ["clusters", index, "discovery"], of: discovery?.type === "kubernetes" ? discovery : undefined },
     ...backups.map(({ cronJob }, at) => ({ path: ["clusters", index, "backups", at, "cronJob"], of: cronJob })),

@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { FEATURES } from "../features/index.ts";
 import { explainIssue, type DocumentProblem } from "../lib/document/explain-issue.ts";
 import { parseYaml } from "../lib/document/parse-yaml.ts";
 import type { DocumentPath } from "../lib/document/positions.ts";
@@ -40,12 +41,9 @@ type ValidateConfig = (
  * `access` grants the least, so leaving out a part of it gives no one a right.
  */
 const OPTIONAL: readonly (readonly string[])[] = [
+  ...FEATURES.flatMap(({ optionalParts = [] }) => optionalParts),
   ["clusters", "*", "backups", "*"],
-  ["clusters", "*", "kmsKeys", "*"],
-  ["clusters", "*", "kmsKeys"],
-  ["clusters", "*", "clients", "secrets"],
   ["clusters", "*", "clients"],
-  ["clusters", "*", "secretDelivery"],
   ["clusters", "*"],
   ["exporter", "modules", "*"],
   ["exporter", "modules"],
@@ -56,7 +54,6 @@ const OPTIONAL: readonly (readonly string[])[] = [
   ["exporter", "timeoutOffset"],
   ["exporter", "compatMetrics"],
   ["exporter", "leaseWalk"],
-  ["exporter", "hardening"],
   ["probes", "*"],
   ["probes"],
   ["exec", "*"],
@@ -305,7 +302,7 @@ function nameOf(
     const name = valueAt(whole, [...at, "name"]);
     return typeof name === "string" ? redact(name).slice(0, 60) : String(Number(at.at(-1)) + 1);
   };
-  if (["backups", "kmsKeys", "clients", "secretDelivery"].includes(third ?? ""))
+  if (first === "clusters" && third !== undefined)
     return { part: `${clusterPart(path, named(path))} of cluster ${named(path.slice(0, 2))}`, section };
   const label = path.length === 2 && first !== undefined ? ITEM_LABELS[first] : undefined;
   if (label === undefined) {
@@ -328,7 +325,6 @@ function secretsOf(file: string, text: string): readonly SkippedConfigPart[] {
 }
 
 function clusterPart(path: DocumentPath, name: string): string {
-  if (path[2] === "clients" || path[2] === "secretDelivery") return `the section ${path.slice(2).join(".")}`;
-  if (path[2] === "backups") return `backup ${name}`;
-  return path.length === 3 ? "the KMS keys" : `KMS key ${name}`;
+  if (typeof path.at(-1) !== "number") return `the section ${path.slice(2).join(".")}`;
+  return path[2] === "backups" ? `backup ${name}` : `the entry ${name} in ${path.slice(2, -1).join(".")}`;
 }

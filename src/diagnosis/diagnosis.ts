@@ -36,8 +36,6 @@ export type DiagnosisMemory = {
 export type Diagnosis = {
   /** Never throws: what cannot be read is reported as unknown. */
   readonly poll: (reads: Reads) => Promise<Evaluation>;
-  /** Reads `secretDelivery` now. A poll only uses the last reading. */
-  readonly refreshDelivery?: ((cluster: string) => Promise<void>) | undefined;
   readonly lastProgress: LastProgress;
   /** The storage, the members and their versions as they were last reported. Makes no request. */
   readonly lastLayout: (

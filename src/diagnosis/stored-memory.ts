@@ -3,7 +3,7 @@ import type { Timers } from "../lib/clock.ts";
 import type { Logger } from "../lib/logger.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { DiagnosisMemory } from "./diagnosis.ts";
-import { Failover } from "./facts/failover.ts";
+import { FACTS } from "./facts/index.ts";
 import { Operations } from "./facts/operations.ts";
 import type { ClusterMemory } from "./evaluation/evaluate.ts";
 import { NodeHistory } from "./observation/node-history.ts";
@@ -151,7 +151,7 @@ const Member = z.looseObject({
 /** Facts that cannot be read again during an outage. They survive an upgrade of sealwatch if they have this shape. */
 const DURABLE_FACTS: ReadonlyMap<string, z.ZodType> = new Map(
   Object.entries({
-    failover: Failover,
+    ...Object.fromEntries(Object.entries(FACTS).flatMap(([name, { durable }]) => (durable ? [[name, durable]] : []))),
     layout: z.strictObject({
       storage: z.string(),
       members: z.array(Member).optional(),

@@ -14,27 +14,11 @@ const oldestRead = gauge(
 );
 const success = gauge("sealwatch_canary_success", "1 if the canary's last try worked, 0 if not.", ["canary"]);
 const duration = gauge("sealwatch_canary_duration_seconds", "How long the canary's last try took.", ["canary"]);
-const secretCount = gauge(
-  "sealwatch_secrets",
-  "Secrets of each prefix of `clients.secrets` by state: overdue for rotation, current, or unknown. A folder or mount that was not read counts as one unknown.",
-  ["prefix", "state"],
-);
-const secretsChecked = gauge(
-  "sealwatch_secrets_checked",
-  "1 if the prefix has secrets and all are known. With 0, a count of no overdue secrets says nothing; `sealwatch doctor` says why.",
-  ["prefix"],
-);
-const misconfigured = gauge(
-  "sealwatch_prefix_misconfigured",
-  "1 for each prefix of `clients.secrets` that is mistyped, empty, too large or denied. `sealwatch expiry` says why.",
-  ["prefix"],
-);
-const SECRET_STATES = ["overdue", "current", "unknown"] as const;
 
-export const CLIENT_FAMILIES = [expiry, oldestRead, success, duration, secretCount, secretsChecked, misconfigured];
+export const CLIENT_FAMILIES = [expiry, oldestRead, success, duration];
 
 export function clientFamilies({ clients }: Evaluation): readonly Family[] {
-  const { expiries = [], dependencies = [], canaries = [], secrets = [] } = clients ?? {};
+  const { expiries = [], dependencies = [], canaries = [] } = clients ?? {};
   const isUnwatched = ({ kind, noticeMs }: (typeof expiries)[number]): number =>
     Number(noticeMs === undefined && (kind === "issuer" || kind === "crl"));
   const dates = expiries
@@ -55,20 +39,6 @@ export function clientFamilies({ clients }: Evaluation): readonly Family[] {
     withSamples(
       duration,
       canaries.map(({ name, tookMs }) => ({ labels: { canary: name }, value: tookMs / 1000 })),
-    ),
-    withSamples(
-      secretCount,
-      secrets.flatMap((each) =>
-        SECRET_STATES.map((state) => ({ labels: { prefix: each.prefix, state }, value: each[state] })),
-      ),
-    ),
-    withSamples(
-      secretsChecked,
-      secrets.map(({ prefix, gap }) => ({ labels: { prefix }, value: Number(gap === undefined) })),
-    ),
-    withSamples(
-      misconfigured,
-      secrets.filter(({ isMisconfigured }) => isMisconfigured).map(({ prefix }) => ({ labels: { prefix }, value: 1 })),
     ),
   ];
 }

@@ -55,6 +55,8 @@ export type Collector = {
   readonly name: string;
   readonly help: string;
   readonly families: readonly FamilyDeclaration[];
+  /** Keeps a feature's collector out of the default list, because it is costly or needs rights of its own. */
+  readonly isOptIn?: true;
   /** The Vault policy that it needs; empty if it needs no token. */
   readonly policy: readonly PolicyRule[];
   /** For a collector that stops reading at the deadline: how long it may then take to return what it has. */

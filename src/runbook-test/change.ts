@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { KEY_CONDITIONS, KEY_PROVIDERS } from "../vocabulary/key-condition.ts";
+import { featureKeys } from "../features/index.ts";
 import { REPLICATION_ROLES } from "../sandbox/vault/replication.ts";
 import { GENERATED_ROOT_TOKEN, ROOT_TOKEN_STEPS } from "../sandbox/vault/root-token.ts";
 import { BACKEND_STATES, CALLER_STATES, DATABASE_FAULTS, PKI_STATES, SLOWNESSES } from "../sandbox/vault/state.ts";
@@ -44,17 +44,6 @@ const ON_NODES = {
   restore: Nodes.optional().describe("A snapshot of this cluster is restored into it: sealed, and known again."),
   restoreOther: Nodes.optional().describe("The same with a snapshot of another cluster."),
 };
-
-/** The result of `kms.keys`. Unlike `kms`, it does not affect the nodes. */
-export const KeySetting = z.strictObject({
-  provider: z.enum(KEY_PROVIDERS).optional().describe("Its provider; at first aws."),
-  state: z.enum(KEY_CONDITIONS).optional().describe("What sealwatch finds when it asks; at first enabled."),
-  roundTrip: z
-    .enum(["worked", "failed", "not-tried"])
-    .optional()
-    .describe("The result of the round trip while the key is enabled; at first not-tried."),
-});
-export type KeySetting = z.infer<typeof KeySetting>;
 
 const CertificateKind = z.enum([
   "good",
@@ -132,11 +121,6 @@ export const Change = z
     keyring: z.literal("rotated").optional().describe("The key that encrypts storage is rotated, but not by the run."),
     storage: z.enum(["up", "down"]).optional().describe("PostgreSQL or Consul, if the cluster keeps its data there."),
     kms: z.enum(["up", "down"]).optional().describe("The KMS, and with it auto-unseal."),
-    delivery: z
-      .enum(["works", "injector down", "no ca", "store fails", "secret fails", "no store", "times out"])
-      .optional()
-      .describe("What `cluster.secret-delivery` finds; without it `secretDelivery` is not configured."),
-    kmsKey: KeySetting.optional().describe("What `kms.keys` finds from now on; what is left out stays as it is."),
     audit: z
       .enum(["works", "slow", "very slow", "blocks", "one blocks", "fails"])
       .optional()
@@ -155,7 +139,6 @@ export const Change = z
       .optional()
       .describe("What `vault.replication` finds from now on, if the cluster's version has `+ent`."),
     kubernetes: KubernetesChange.optional().describe("Changes what the cluster's `kubernetes` has set."),
-    drillLacks: z.string().min(1).optional().describe("Why no restore drill can run on the machine from now on."),
     lock: z.enum(["taken", "free"]).optional().describe("Another run takes the cluster's lock, or releases it."),
     otherRun: z
       .enum(["sealing", "reopening"])
@@ -193,6 +176,7 @@ export const Change = z
       })
       .optional()
       .describe("The next request to a path fails, on whatever node."),
+    ...featureKeys("testChange"),
   })
   .refine((change) => Object.values(change).filter((value) => value !== undefined).length === 1, {
     error: "exactly one thing changes; put each change in its own list item",

@@ -1,9 +1,10 @@
 import { z } from "zod";
 import { KeyHolders, RaftPath, ServerCommands } from "../config/sections/site.ts";
+import { featureKeys } from "../features/index.ts";
 import { REVOCATION_LIST_NAME } from "../vocabulary/revocation-list.ts";
 import { Duration } from "../runbook/schema.ts";
 import { STORAGES } from "../sandbox/vault/state.ts";
-import { Change, KeySetting } from "./change.ts";
+import { Change } from "./change.ts";
 import { KubernetesSetting } from "./kubernetes-setting.ts";
 
 export const NonEmptyText = z.string().min(1);
@@ -97,7 +98,6 @@ export const ClusterSetting = z.strictObject({
     "The cluster ID in the metadata of `snapshots`, which `restore` brings back; without it they have no metadata.",
   ),
   backup: Duration.optional().describe("How old the newest backup is; without it none is known."),
-  kmsKey: KeySetting.optional().describe("A key of `kmsKeys`, named unseal; without it none is configured."),
   kubernetes: KubernetesSetting.optional().describe(
     "The nodes are the pods of the StatefulSet `vault`; without it Kubernetes is not configured.",
   ),
@@ -107,19 +107,6 @@ export const ClusterSetting = z.strictObject({
     .array(RevocationListSetting)
     .optional()
     .describe("Lists of tokens to revoke that an investigation made; default: none."),
-  restoreDrill: z
-    .strictObject({
-      fails: NonEmptyText.optional().describe("Why a drill fails; default: it passes."),
-      last: z
-        .strictObject({
-          age: Duration.describe("How long ago it began."),
-          fails: NonEmptyText.optional().describe("Why it failed; default: it passed."),
-        })
-        .optional()
-        .describe("The drill before this test; default: none."),
-    })
-    .optional()
-    .describe("How restore drills end. None starts a server."),
   prometheus: z
     .array(
       z.strictObject({
@@ -135,6 +122,7 @@ export const ClusterSetting = z.strictObject({
     .array(Change)
     .optional()
     .describe("What is wrong when the run begins, in order. It began a minute earlier, so every node has noticed."),
+  ...featureKeys("testCluster"),
 });
 
 export type ClusterSetting = z.infer<typeof ClusterSetting>;

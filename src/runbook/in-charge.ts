@@ -13,7 +13,7 @@ const Declaration = z.strictObject({
     .array(z.string())
     .max(20)
     .optional()
-    .describe("The problems that it causes besides those of the nodes' states, such as kms-key-disabled."),
+    .describe("The problems that it causes besides those of the nodes' states, such as open-ceremony."),
 });
 
 export const InCharge = z.union([z.boolean(), Declaration], "true, false, or the procedure's description");

@@ -1,7 +1,6 @@
 import type { Canary, Clients } from "../config/sections/clients.ts";
 import { CLIENT_ADDRESS } from "../vocabulary/client-address.ts";
 import { FailureError } from "../lib/failure.ts";
-import { resolveSecretPrefix } from "../vocabulary/secret-prefix.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { CallOptions, VaultTransport } from "./call.ts";
 import { createTokenSource, type LoginDependencies } from "./cluster-tokens.ts";
@@ -26,9 +25,10 @@ const REVOKE_MS = 2000;
 
 /** Opens no connection yet. sealwatch's own tokens are NEVER sent to the client address. */
 export function openClients(
-  { address, tls, tokens, secrets = [], canaries }: Clients,
+  settings: Clients,
   dependencies: ClientDependencies,
 ): ClusterClients & { readonly close: () => Promise<void> } {
+  const { address, tls, tokens, canaries } = settings;
   const entry =
     address === undefined
       ? undefined
@@ -46,7 +46,7 @@ export function openClients(
   return {
     address: entry && createVaultNode(entry, CLIENT_ADDRESS),
     tokens,
-    secrets: secrets.map(resolveSecretPrefix),
+    settings,
     canaries: canaries.map((canary) => createCanary(canary, canaryDependencies, revoking)),
     close: async () => {
       await Promise.all(revoking);

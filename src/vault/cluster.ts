@@ -1,5 +1,5 @@
+import type { Clients } from "../config/sections/clients.ts";
 import type { FailureError } from "../lib/failure.ts";
-import type { SecretPrefix } from "../vocabulary/secret-prefix.ts";
 import type { AuthStats, CallOptions } from "./call.ts";
 import type { NodeDiscovery } from "./discovery/node-discovery.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";
@@ -30,7 +30,7 @@ export type VaultCluster = {
   readonly oneAddress?: OneAddress | undefined;
   /** Only in the server. Polls use the cache; a call on one of `nodes` always reaches Vault. */
   readonly responseCache?: ResponseCache | undefined;
-  /** Only in the server, and only for `clients.secrets`. */
+  /** Only in the server, and only with `clients`. */
   readonly requestBudget?: Pick<RequestBudget, "spare"> | undefined;
   /** Only if the configuration has `clients`. */
   readonly clients?: ClusterClients | undefined;
@@ -61,8 +61,9 @@ export type ClusterClients = {
   /** The address that clients use. It is queried without a token. */
   readonly address: VaultNode | undefined;
   readonly tokens: readonly { readonly name: string; readonly accessor: string }[];
-  readonly secrets: readonly SecretPrefix[];
   readonly canaries: readonly ClientCanary[];
+  /** The section as it is configured, for the keys of features. Absent if a poll is to skip what they read. */
+  readonly settings?: Partial<Clients> | undefined;
 };
 
 export type ClientCanary = {

@@ -140,7 +140,7 @@ function budgetOf(
   { clients }: ClusterAddress,
   { time, readIntervalMs }: ClusterDependencies,
 ): RequestBudget | undefined {
-  return clients?.secrets && time && readIntervalMs ? createRequestBudget(time.clock) : undefined;
+  return clients && time && readIntervalMs ? createRequestBudget(time.clock) : undefined;
 }
 
 function loneAddressOf(

@@ -1,8 +1,10 @@
 import { readdirSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import { actions, checks } from "../../src/actions/registry.ts";
+import { FEATURES } from "../../src/features/index.ts";
 import { actionContract, checkContract } from "../support/contracts/action.contract.ts";
 
+const ofFeatures = FEATURES.flatMap((feature) => [...(feature.checks ?? []), ...(feature.actions ?? [])]);
 const root = new URL("../../src/actions/", import.meta.url);
 
 describe("the registry", () => {
@@ -10,7 +12,9 @@ describe("the registry", () => {
     { folder: "checks", names: [...checks.keys()] },
     { folder: "changes", names: [...actions.keys()] },
   ])("lists exactly the files of $folder/, each called by its name without `vault.`", ({ folder, names }) => {
-    const files = names.map((name) => `${name.replace(/^vault[.]/u, "").replace(".", "-")}.ts`);
+    const files = names
+      .filter((name) => ofFeatures.every((each) => each.name !== name))
+      .map((name) => `${name.replace(/^vault[.]/u, "").replace(".", "-")}.ts`);
     expect(files.sort()).toEqual(readdirSync(new URL(`${folder}/`, root)).sort());
   });
 

@@ -26,7 +26,7 @@ describe("the runs of a server without Slack", () => {
 
       const terminal = openRuns(
         { config, env: {}, catalog: () => runbooks, logger, holder: "terminal" },
-        { store, clusters: watching.clusters.byName, diagnosis: watching.diagnosis.forRuns },
+        { store, clusters: watching.clusters.byName, diagnosis: watching.diagnosis },
       );
       const inputs = { cluster: "prod", node: "vault-0" };
       const by = { id: "bob", name: "bob", role: "approver", groups: [] } as const;

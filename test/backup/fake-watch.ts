@@ -1,4 +1,4 @@
-import type { DrillRecord } from "../../src/backup/drill/record.ts";
+import type { DrillRecord } from "../../src/backup/drill-record.ts";
 import type { LastDrill } from "../../src/backup/last-drill.ts";
 import type { BackupListing, BackupReport } from "../../src/backup/listing.ts";
 import { listingOfReport } from "../../src/backup/report.ts";

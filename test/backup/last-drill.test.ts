@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { DrillRecord } from "../../src/backup/drill/record.ts";
+import type { DrillRecord } from "../../src/backup/drill-record.ts";
 import { createDrillWatch } from "../../src/backup/last-drill.ts";
 import { createManualTime, settled } from "../runs/runner/manual-time.ts";
 import { PASSED_DRILL } from "./fake-watch.ts";

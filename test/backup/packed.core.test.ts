@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { expect, it } from "@jest/globals";
 import { openDestinationClient } from "../../src/app/backups.ts";
-import { fetchSnapshot } from "../../src/backup/drill/fetch-snapshot.ts";
+import { fetchSnapshot } from "../../src/features/restore-drill/fetch-snapshot.ts";
 import { findLastGood } from "../../src/backup/last-good.ts";
 import { readBackup } from "../../src/backup/read-backup.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";

@@ -3,7 +3,7 @@ import { readMetadata } from "../../src/backup/snapshot-metadata.ts";
 import { createStoredSnapshots } from "../../src/backup/stored-snapshots.ts";
 import { textWith } from "../support/text-matchers.ts";
 import { inPieces, wholeSnapshot } from "./make-snapshot.ts";
-import { createBucket, createLog, ID } from "./take/job.ts";
+import { createBucket, createLog, ID } from "../features/snapshot-agent/job.ts";
 
 const { signal } = new AbortController();
 const ORIGIN = { cluster: "prod", clusterId: ID, node: "vault-0", product: "unknown", version: "", takenAt: 0 };

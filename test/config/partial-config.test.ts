@@ -71,7 +71,7 @@ describe("what is left of a configuration that is wrong in a part", () => {
       name: "one KMS key",
       change: ({ clusters }) =>
         void Object.assign(at(clusters, 0), { kmsKeys: [{ name: "unseal", aws: { keyId: "alias/vault" } }] }),
-      parts: ["KMS key unseal of cluster prod"],
+      parts: ["the entry unseal in kmsKeys of cluster prod"],
     },
     {
       name: "a prefix of secrets that is listed in two spellings",

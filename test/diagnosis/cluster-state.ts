@@ -1,5 +1,5 @@
 import type { Dated, Reading } from "../../src/diagnosis/facts/fact.ts";
-import { NO_DELIVERY } from "../../src/diagnosis/facts/delivery.ts";
+import { NO_DELIVERY } from "../../src/features/secret-delivery/fact.ts";
 import { FACTS, type FactName, type Facts } from "../../src/diagnosis/facts/index.ts";
 import type { Member } from "../../src/diagnosis/facts/members.ts";
 import { updateLeaderless, updateProgress } from "../../src/diagnosis/facts/progress.ts";

@@ -1,5 +1,5 @@
-import { READING_TOOLS } from "../../src/assistant/reading-tools.ts";
-import type { AssistantContext } from "../../src/assistant/tool.ts";
+import { READING_TOOLS } from "../../src/features/assistant/reading-tools.ts";
+import type { AssistantContext } from "../../src/features/assistant/tool.ts";
 import { summaryLines } from "../../src/cli/subcommands/doctor.ts";
 import { renderStatus } from "../../src/cli/subcommands/status.ts";
 import { toReport } from "../../src/diagnosis/reports/status-report.ts";

@@ -2,15 +2,16 @@ import { describe, expect, it } from "@jest/globals";
 import type { Collector } from "../../src/exporter/collector.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
 import { SCRAPE_FAMILIES } from "../../src/exporter/scrape-families.ts";
+import { createKmsKeyCollector } from "../../src/features/kms-keys/collector.ts";
 import { listedWatch, provenWatch, reportingWatch } from "../backup/fake-watch.ts";
 import { collectorContract } from "../support/contracts/collector.contract.ts";
-import { DOOMED, fakeKeyWatch } from "../kms/fake-watch.ts";
+import { DOOMED, fakeKeyWatch } from "../features/kms-keys/fake-watch.ts";
 import { NOW } from "./cluster-fixture.ts";
 
 const create = (): readonly Collector[] =>
   createCollectors({
     backups: [listedWatch(NOW), provenWatch(NOW), reportingWatch({ lastSuccess: NOW }, NOW)],
-    kmsKeys: [fakeKeyWatch(DOOMED)],
+    opened: [createKmsKeyCollector(async () => [fakeKeyWatch(DOOMED)])],
   });
 
 describe("every collector", () => {

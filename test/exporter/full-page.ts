@@ -3,11 +3,13 @@ import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
 import type { RecordedRun } from "../../src/diagnosis/advice/recorded-run.ts";
 import type { Collector } from "../../src/exporter/collector.ts";
 import { createCollectors } from "../../src/exporter/registry.ts";
+import { createHardeningCollector } from "../../src/features/hardening/collector.ts";
+import { createKmsKeyCollector } from "../../src/features/kms-keys/collector.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { listedWatch, provenWatch, reportingWatch } from "../backup/fake-watch.ts";
-import { HARDENED } from "../diagnosis/hardening/evidence.ts";
-import { DOOMED, fakeKeyWatch, DENIED, FORBIDDEN } from "../kms/fake-watch.ts";
+import { HARDENED } from "../features/hardening/evidence.ts";
+import { DOOMED, fakeKeyWatch, DENIED, FORBIDDEN } from "../features/kms-keys/fake-watch.ts";
 import { createManualTime } from "../runs/runner/manual-time.ts";
 import { autopilotServer, autopilotState, fakeCluster, NOW, raftServer, type FakeCluster } from "./cluster-fixture.ts";
 import { clusterWith } from "./lease-walk/watched-cluster.ts";
@@ -103,14 +105,13 @@ export async function createFullFixture(): Promise<FullFixture> {
     clusters,
     interval: 60_000,
     read: async () => await Promise.resolve(HARDENED),
-    destinations: () => HARDENED.destinations,
+    destinations: async () => HARDENED.destinations,
     logger: silentLogger,
   };
   const collectors = createCollectors({
     backups: [listedWatch(NOW), provenWatch(NOW), reportingWatch({ lastSuccess: NOW }, NOW)],
-    kmsKeys,
     leaseWalk,
-    hardening,
+    opened: [createKmsKeyCollector(async () => kmsKeys), createHardeningCollector(hardening)],
     diagnosis: withSources(createDiagnosis(), () => ({ runs: async () => [UPGRADE] })),
   });
   const working = collectors.filter(({ name }) => name === "lease-walk" || name === "hardening");

@@ -1,13 +1,15 @@
 import { readdir } from "node:fs/promises";
 import { describe, expect, it } from "@jest/globals";
 import { createCollectors } from "../../src/exporter/registry.ts";
+import { FEATURES } from "../../src/features/index.ts";
 
 const COLLECTORS = new URL("../../src/exporter/collectors/", import.meta.url);
 const backups = [] as const;
 
 describe("createCollectors", () => {
-  it("lists exactly the collectors of the folder, each by the name of its file", async () => {
-    const files = await readdir(COLLECTORS);
+  it("lists the collectors of the folder by the names of their files, and those of the features", async () => {
+    const ofFeatures = FEATURES.flatMap(({ collectors = [] }) => collectors.map(({ name }) => `${name}.ts`));
+    const files = [...(await readdir(COLLECTORS)), ...ofFeatures];
 
     const names = createCollectors({ backups }).map(({ name }) => `${name}.ts`);
 

@@ -1,4 +1,4 @@
-import { readdir } from "node:fs/promises";
+import { globSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import type { CallOptions, VaultTransport } from "../../src/vault/call.ts";
@@ -19,7 +19,9 @@ export type EndpointCall = {
 
 type Reader = (transport: VaultTransport, ...rest: readonly unknown[]) => Promise<unknown>;
 
-const FOLDER = join(packageRoot, "src", "vault", "endpoints");
+export const ENDPOINT_FILES = globSync(["src/vault/endpoints/*.ts", "src/features/*/endpoints.ts"], {
+  cwd: packageRoot,
+}).toSorted();
 
 const CONNECTION = { mount: "database", connection: "orders" };
 const PREFIX = { namespace: "", mount: "secret/" };
@@ -58,12 +60,11 @@ const COMPOSED = new Set(["isUnsealedNamespace", "listNamespaces", "readMounts",
 /** What changes something and says nothing of worth; of the last the content is worth nothing here. */
 const CHANGES = new Set(["sealNode", "streamRaftSnapshot"]);
 
-/** Gives every call that a file of `src/vault/endpoints` exports: endpoints as data, functions that make one of a name, and readers. */
+/** Gives every call that one of `ENDPOINT_FILES` exports: endpoints as data, functions that make one of a name, and readers. */
 export async function everyEndpoint(): Promise<readonly EndpointCall[]> {
-  const files = (await readdir(FOLDER)).toSorted();
   const found = await Promise.all(
-    files.map(async (file) => {
-      const exported = (await import(join(FOLDER, file))) as Readonly<Record<string, unknown>>;
+    ENDPOINT_FILES.map(async (file) => {
+      const exported = (await import(join(packageRoot, file))) as Readonly<Record<string, unknown>>;
       return Object.entries(exported).flatMap(([name, value]) => toCall(file, name, value));
     }),
   );

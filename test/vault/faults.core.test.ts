@@ -1,13 +1,10 @@
-import { readdir } from "node:fs/promises";
-import { join } from "node:path";
 import { afterEach, describe, expect, it } from "@jest/globals";
 import * as fc from "fast-check";
 import { FailureError } from "../../src/lib/failure.ts";
-import { packageRoot } from "../../src/lib/package/files.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import type { VaultTransport } from "../../src/vault/call.ts";
 import { createVaultTransport } from "../../src/vault/transport.ts";
-import { everyEndpoint, type EndpointCall } from "./every-endpoint.ts";
+import { ENDPOINT_FILES, everyEndpoint, type EndpointCall } from "./every-endpoint.ts";
 import { faults, startListener, startRedirecting } from "./fault-servers.ts";
 
 /*
@@ -37,10 +34,8 @@ function transportTo(address: string): VaultTransport {
 }
 
 describe("every endpoint", () => {
-  it("is in the matrix: each file of src/vault/endpoints has at least one call here", async () => {
-    const files = await readdir(join(packageRoot, "src", "vault", "endpoints"));
-
-    expect([...new Set(endpoints.map(({ file }) => file))].toSorted()).toEqual(files.toSorted());
+  it("is in the matrix: each file of endpoints has at least one call here", () => {
+    expect([...new Set(endpoints.map(({ file }) => file))].toSorted()).toEqual(ENDPOINT_FILES);
   });
 
   it.each(faults)("says why when the server $name", async ({ start, reasons }) => {

@@ -1,9 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { actions, checks } from "../../src/actions/registry.ts";
-import { scratchPodGrants } from "../../src/backup/drill/pod/grants.ts";
+import { scratchPodGrants } from "../../src/features/restore-drill/pod/grants.ts";
 import { configJsonSchema } from "../../src/config/schema.ts";
-import { RestoreDrill } from "../../src/config/sections/backup/restore-drill.ts";
+import { RestoreDrill } from "../../src/features/restore-drill/config.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import type { WrittenRunbook } from "../../src/runbook/assembly/written.ts";
 import { builtinRunbooks, filesIn, isRunbookFile, PARTS_FOLDER } from "../../src/runbook/catalog/layout.ts";

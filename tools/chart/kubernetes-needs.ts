@@ -1,4 +1,4 @@
-import { SYNC_GRANTS } from "../../src/vocabulary/delivery-grants.ts";
+import { SYNC_GRANTS } from "../../src/features/secret-delivery/grants.ts";
 import { SELF_HEALER_RESOURCES, type Grant, type KubernetesNeed } from "../../src/vocabulary/kubernetes-role.ts";
 import { PART_SUFFIX } from "../../src/runbook/assembly/marks.ts";
 import { allEntries, type Entry, type WrittenRunbook } from "../../src/runbook/assembly/written.ts";

@@ -64,7 +64,7 @@ export const backupLastGood = defineCheck({
       signal,
       destination: destination === "" ? undefined : destination,
       name: name === "" ? undefined : name,
-      lastDrill: async (from) => await services.restoreDrills?.last(cluster.name, from, { signal }),
+      lastDrill: async (from) => await services.lastDrill?.(cluster.name, from),
       owner: await identifyCluster(cluster, signal),
     });
     const served = await services.lastServed?.(cluster.name);

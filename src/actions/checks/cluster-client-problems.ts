@@ -3,6 +3,7 @@ import type { ClientFailure } from "../../diagnosis/audit/audit-evidence.ts";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import type { FoundProblem, Evaluation } from "../../diagnosis/evaluation/evaluate.ts";
 import { isAlertOfProblem } from "../../diagnosis/evaluation/firing.ts";
+import type { Dated } from "../../diagnosis/facts/fact.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { problemSentence } from "../../diagnosis/views/status-view.ts";
 import type { WhyEntry, WhyAnswer } from "../../diagnosis/why/answer.ts";
@@ -87,7 +88,7 @@ export const clusterClientProblems = defineCheck({
     );
     const asked = found.find(({ name }) => alerted.includes(name));
     const common = {
-      watches_delivery: evaluation.delivery?.tools.length !== 0,
+      watches_delivery: watchesDelivery(evaluation),
       has_audit_log: evaluation.audit?.isCurrent === true,
       others: Math.max(0, found.length - 1),
       has_commands: false,
@@ -260,4 +261,10 @@ function quotaOf({ name }: FoundProblem, { outcomes }: Evaluation): string {
 function concerns(location: string, wanted: string): boolean {
   if (wanted === "" || location === "") return wanted === "";
   return [wanted, `auth/${wanted}`].some((each) => location.startsWith(each) || each.startsWith(location));
+}
+
+/** The manual shows this output, so it stays here, although the fact is a feature's and the core lacks its type. */
+function watchesDelivery({ state }: Evaluation): boolean {
+  const { delivery } = (state?.last ?? {}) as { readonly delivery?: Dated<{ readonly tools: readonly string[] }> };
+  return delivery?.value.tools.length !== 0;
 }

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { FEATURES } from "../../features/index.ts";
 import { BACKUP_HELP } from "./backups.ts";
 import type { CommandHelp, HelpTexts } from "./command-help.ts";
 import { REPORT_HELP } from "./reports.ts";
@@ -6,7 +7,14 @@ import { RUNBOOK_HELP } from "./runbooks.ts";
 import { RUN_HELP } from "./runs.ts";
 import { SETUP_HELP } from "./setup.ts";
 
-export const HELP_TEXTS: HelpTexts = { ...REPORT_HELP, ...RUN_HELP, ...RUNBOOK_HELP, ...BACKUP_HELP, ...SETUP_HELP };
+export const HELP_TEXTS: HelpTexts = {
+  ...REPORT_HELP,
+  ...RUN_HELP,
+  ...RUNBOOK_HELP,
+  ...BACKUP_HELP,
+  ...SETUP_HELP,
+  ...Object.fromEntries(FEATURES.flatMap(({ help = {} }) => Object.entries(help))),
+};
 
 /** Gives each command below `parent` its help text. An option is described where it is declared. */
 export function addHelp(parent: Command, parentPath: readonly string[] = []): void {

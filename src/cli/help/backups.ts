@@ -27,25 +27,6 @@ export const BACKUP_HELP: HelpTexts = {
       The exit code is 1 if there is no intact snapshot.`,
     arguments: { file: "The file to write. It must not exist yet." },
   },
-  "snapshot retention": {
-    summary: "Preview which old snapshots would be deleted.",
-    description: `Shows which snapshots sealwatch would delete after the next scheduled snapshot, and why it keeps
-      the others. Use it to check the setting \`clusters[].backups[].take.keep\`. The command deletes nothing.`,
-  },
-  drill: {
-    description: `Tests whether your backups can be restored, without changing the cluster.
-
-      This is not the same as \`sealwatch run --drill\`, which marks a run as an exercise and does change the
-      cluster.`,
-  },
-  "drill restore": {
-    summary: "Restore a backup into a temporary, isolated server.",
-    description: `Restores a backup into a temporary, isolated Vault server, compares that copy with the cluster, and
-      destroys the copy. Use it to prove that you can recover from your backups. sealwatch records the result, and
-      changes nothing in the cluster. With a Shamir seal, the key holders must unseal the copy.
-
-      The exit code is 1 if the drill fails, and 2 if it cannot start.`,
-  },
   store: {
     description: `Maintains the store, which is sealwatch's own database of runs and approvals. To back up Vault's
       data, use \`sealwatch snapshot\`.`,

@@ -90,11 +90,6 @@ export const SETUP_HELP: HelpTexts = {
     description: `Ends your session on a sealwatch server, and deletes the token that \`sealwatch login\` saved on
       this machine.`,
   },
-  mcp: {
-    description: `Serves the Model Context Protocol on standard input and output. Configure your AI assistant to
-      start this command. The assistant can then read the state of clusters, alerts, runs and runbooks, and start dry
-      runs. It cannot approve a change, answer a question or abort a run.`,
-  },
   completion: {
     description: `Prints a script that completes sealwatch's commands, runbooks and cluster names in your shell. Load
       the script from your shell's startup file.`,

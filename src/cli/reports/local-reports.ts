@@ -3,10 +3,10 @@ import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import { systemClock } from "../../app/system.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { createReporter, type ReportKind } from "../../diagnosis/reports/reporter.ts";
+import { withoutFeatureKeys } from "../../features/index.ts";
 import { cacheFirstSuccess } from "../../lib/cache.ts";
 import { clusterNames } from "../../vocabulary/cluster-names.ts";
 import { silentLogger } from "../../lib/logger.ts";
-import { resolveSecretPrefix } from "../../vocabulary/secret-prefix.ts";
 import type { RunTerminal } from "../run/run-terminal.ts";
 import { withoutClusterInput, withOwnName } from "./own-name.ts";
 import type { ReportRequest, ReportSource } from "./report-source.ts";
@@ -28,8 +28,7 @@ export async function openLocalReports<Kind extends ReportKind>(
   const reporter = createReporter({
     poll: async (each) => await poll(each, { signal }),
     readAnew: async (each) => await readAnew(each, { signal }),
-    secretPrefixes: (name) =>
-      (wanted.find((each) => each.name === name)?.clients?.secrets ?? []).map(resolveSecretPrefix),
+    configOf: (name) => wanted.find((each) => each.name === name),
     fitNextAction: (view) => (config === settings.config ? view : withoutClusterInput(view)),
     clock: systemClock,
   });
@@ -47,5 +46,5 @@ export async function openLocalReports<Kind extends ReportKind>(
  * Turns off the canary logins and the reads of secrets' metadata in a poll. Only `status` should cause those requests.
  */
 function withoutClientChecks({ clients, ...rest }: ClusterConfig): ClusterConfig {
-  return { ...rest, clients: clients && { ...clients, canaries: [], secrets: [] } };
+  return { ...rest, clients: clients && { ...withoutFeatureKeys("clients", clients), canaries: [] } };
 }

@@ -1,6 +1,5 @@
 import { loginDependencies, openClusters } from "../../app/clusters.ts";
 import { createTerminalDiagnosis } from "../../app/diagnose.ts";
-import { createKeyServices } from "../../app/kms-keys.ts";
 import type { Settings } from "../../app/load-settings.ts";
 import { probeStoreWrite } from "../../app/open-store.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
@@ -11,18 +10,15 @@ import { moreQuotes } from "../../diagnosis/logs/log-quote.ts";
 import { buildStatusView, leadProblem, type ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { usedCollectors } from "../../exporter/modules.ts";
 import { createCollectors } from "../../exporter/registry.ts";
-import type { KeyReport } from "../../kms/report.ts";
+import type { OpenFeature } from "../../features/feature.ts";
 import type { SkippedConfigPart } from "../../lib/finding.ts";
 import { silentLogger, type LogFacts } from "../../lib/logger.ts";
 import type { BrokenRunbook } from "../../runbook/broken-runbook.ts";
 import { whyNoCluster } from "../choose-cluster.ts";
 import { checkAlertChain } from "../doctor/chain/check-chain.ts";
 import { examineBackups, examineCluster, type ExaminationOptions } from "../doctor/examine.ts";
-import { evaluateKmsKeys } from "../doctor/kms-keys.ts";
-import { evaluateSecretDelivery } from "../doctor/secret-delivery.ts";
 import { checkKubernetes } from "../doctor/kubernetes.ts";
 import { rules } from "../doctor/rules/index.ts";
-import { checkSnapshotLogins } from "../doctor/snapshot-login.ts";
 import { EXIT, type Io } from "../io.ts";
 import { nextActionLines, quoteLines } from "../next-action.ts";
 import type { Env } from "../settings.ts";
@@ -52,14 +48,8 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
     io.err(`${String(facts?.["cluster"] ?? "sealwatch")}: ${message}: ${String(facts?.["why"] ?? "")}`);
   // Load Slack's Bolt library before any request starts. Loading blocks the event loop, and could cause timeouts.
   if (settings.config.slack !== undefined) await import("../../slack/setup/examine-slack.ts");
-  const { request } = createKeyServices({ clusters: wanted }, { env });
-  const keys = new Map(wanted.map(({ name }) => [name, request(name, new AbortController())]));
-  const keysOf = async (name: string): Promise<readonly KeyReport[]> => (await keys.get(name)) ?? [];
-  const { identityMemory, poll, refreshDelivery } = createTerminalDiagnosis(
-    { ...settings.config, clusters: wanted },
-    env,
-    keysOf,
-  );
+  const { identityMemory, poll, features } = createTerminalDiagnosis({ ...settings.config, clusters: wanted }, env);
+  const doctors = features.flatMap((feature) => feature.doctor ?? []);
   const clusters = openClusters(wanted, {
     env,
     identityMemory,
@@ -68,7 +58,7 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
     logger: { ...silentLogger, warn: printLog, error: printLog },
   });
   try {
-    await Promise.all(wanted.map(async ({ name }) => await refreshDelivery?.(name)));
+    await Promise.all(wanted.flatMap(({ name }) => doctors.map(async ({ prepare }) => await prepare?.(name))));
     const chain = checkAlertChain(settings.config, {
       env,
       clusters: wanted.map(({ name }) => name),
@@ -79,7 +69,7 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
       const opened = clusters.byName.get(config.name);
       return opened === undefined
         ? []
-        : await checkCluster(io, settings, { config, cluster: opened, diagnose: poll, keys: keysOf(config.name) }, env);
+        : await checkCluster(io, settings, { config, cluster: opened, diagnose: poll, doctors }, env);
     };
     const reports = (await Promise.all(wanted.map(check))).flat();
     const rows = [
@@ -109,9 +99,11 @@ async function checkCluster(
   io: Io,
   settings: Settings,
   {
-    keys,
+    doctors,
     ...examined
-  }: Pick<ExaminationOptions, "config" | "cluster" | "diagnose"> & { readonly keys: Promise<readonly KeyReport[]> },
+  }: Pick<ExaminationOptions, "config" | "cluster" | "diagnose"> & {
+    readonly doctors: readonly NonNullable<OpenFeature["doctor"]>[];
+  },
   env: Env,
 ): Promise<ClusterReport> {
   const { name: cluster } = examined.config;
@@ -128,12 +120,12 @@ async function checkCluster(
     onSlow: (node) => io.err(`${cluster}: ${node} has not answered yet`),
   });
   const exam = { ...nodes, backups: await backups, isImplicit: settings.config.isImplicit };
-  const logins = await checkSnapshotLogins(exam, examined.cluster, env);
+  const ofFeatures = doctors.map(async ({ rule, evaluate }) =>
+    (await evaluate(exam, examined.cluster)).map((verdict) => toRow(cluster, rule, verdict)),
+  );
   const rows = [
     ...rules.flatMap(({ name, evaluate }) => evaluate(exam).map((verdict) => toRow(cluster, name, verdict))),
-    ...logins.map((verdict) => toRow(cluster, "snapshots", verdict)),
-    ...evaluateKmsKeys(exam, await keys).map((verdict) => toRow(cluster, "kms-keys", verdict)),
-    ...evaluateSecretDelivery(exam).map((verdict) => toRow(cluster, "secret-delivery", verdict)),
+    ...(await Promise.all(ofFeatures)).flat(),
     ...(await kubernetes).map((verdict) => toRow(cluster, "kubernetes", verdict)),
   ];
   return { rows, view: buildStatusView(exam.evaluation) };

@@ -13,7 +13,7 @@ import { policyOfDestinations } from "../../app/reporting-destinations.ts";
 import { INVESTIGATION_POLICY } from "../../audit-log/live-tokens.ts";
 import type { Config } from "../../config/schema.ts";
 import { Operator, type ClusterConfig } from "../../config/sections/cluster.ts";
-import { HARDENING_POLICY, ROOT_TOKENS_POLICY } from "../../diagnosis/hardening/read.ts";
+import { FEATURES } from "../../features/index.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import {
   isForChildNamespaces,
@@ -23,36 +23,33 @@ import {
   type PolicyRule,
 } from "../../vocabulary/vault-policy.ts";
 import { withIncluded } from "../../runbook/catalog/load.ts";
-import { restoreDrillPolicy } from "../../vault/endpoints/inventory.ts";
 import { SNAPSHOT_POLICY } from "../../vault/endpoints/raft.ts";
 import { EXIT, type Io } from "../io.ts";
 import { kubernetesRoles, kubernetesRolesText } from "../kubernetes-policy.ts";
 
+const FEATURE_POLICIES = new Map(FEATURES.flatMap(({ policies = [] }) => policies.map((each) => [each.name, each])));
+
 /**
  * Which token a policy is for: the read token (`exporter`, `runbooks`, or `all` for both), the login of
  * `clusters[].operator`, the tokens minted for approved calls (`actions`), the login that takes `snapshots`, the
- * tokens of a restore drill, or the person who searches audit logs or checks the `hardening`. The part `kubernetes` is
- * no policy of Vault, but the Roles of sealwatch's service account.
+ * person who searches audit logs, or a feature. The part `kubernetes` is no policy of Vault, but the Roles of
+ * sealwatch's service account.
  */
-export const POLICY_PARTS = [
+export const POLICY_PARTS: readonly PolicyPart[] = [
   "all",
   "exporter",
   "runbooks",
   "operator",
   "actions",
   "snapshots",
-  "drill",
   "investigation",
-  "hardening",
   "kubernetes",
-] as const;
-export type PolicyPart = (typeof POLICY_PARTS)[number];
+  ...FEATURE_POLICIES.keys(),
+];
+export type PolicyPart = string;
 
 /** The parts that depend on the runbooks in use. */
 const RUNBOOK_PARTS: readonly PolicyPart[] = ["all", "runbooks", "actions", "kubernetes"];
-
-/** The parts that are a single policy; `actions` has one policy per action. */
-type OnePolicy = Exclude<PolicyPart, "actions" | "kubernetes">;
 
 export function printPolicy(io: Io, settings: Settings, part: string, json: boolean): number {
   const known = POLICY_PARTS.find((candidate) => candidate === part);
@@ -81,28 +78,29 @@ function policyData(settings: Settings, part: PolicyPart): unknown {
 export function policyText(settings: Settings, part: PolicyPart): string {
   if (part === "actions") return actionsText(settings);
   if (part === "kubernetes") return kubernetesRolesText(settings);
-  const header = [`# sealwatch policy ${part}: ${PURPOSE[part]}`, ...notesFor(settings, part)];
+  const { purpose, notes = [] } = FEATURE_POLICIES.get(part) ?? {
+    purpose: PURPOSE[part],
+    notes: notesFor(settings, part),
+  };
+  const header = [`# sealwatch policy ${part}: ${purpose}`, ...notes];
   return `${header.join("\n")}\n${renderPolicy(policyRules(settings, part))}`;
 }
 
 const IN_USE = "exactly the enabled collectors and the runbooks in use";
 
-const PURPOSE: Readonly<Record<OnePolicy, string>> = {
+const PURPOSE: Readonly<Record<PolicyPart, string>> = {
   all: IN_USE,
   exporter: IN_USE,
   runbooks: IN_USE,
   operator: "what the login of clusters[].operator may do: mint a token for an approved call, and end",
-  drill: "what a restore drill reads of the copy and of the cluster; a snapshot has it only if it was taken afterwards",
   snapshots: "what the login of clusters[].backups[].take and `sealwatch snapshot save` need",
-  hardening: "what `sealwatch doctor --hardening` reads; best on a short-lived token of its own (--token-file)",
   investigation:
     "what `sealwatch audit-log search --token-file` needs for --hash-of and --list; for people, for as long as it takes",
 };
 
-function notesFor({ config: { clusters } }: Settings, part: OnePolicy): readonly string[] {
+function notesFor({ config: { clusters } }: Settings, part: PolicyPart): readonly string[] {
   if (part === "operator") return OPERATOR_NOTES;
-  if (part === "hardening") return HARDENING_NOTES;
-  if (part === "investigation" || part === "drill") return [];
+  if (part === "investigation") return [];
   if (part === "snapshots")
     return clusters.some(({ backups }) => backups.some(({ take }) => take?.auth !== undefined)) ? [OWN_TOKEN] : [];
   if (isReadOnly({ clusters })) return [NO_DEFAULT_POLICY];
@@ -127,23 +125,18 @@ const OWN_TOKEN =
 const NO_DEFAULT_POLICY =
   "# sealwatch only watches, and needs nothing from the `default` policy: set token_no_default_policy=true on its role";
 
-const HARDENING_NOTES = [
-  "# the two lines for auth/token are POWERFUL: they show every token's accessor, owner and policies, and an accessor is all",
-  "# that revoke-accessor needs to end a token. Without them only the point root-tokens is unknown",
-];
-
 const OPERATOR_NOTES = [
   "# give it to the role of clusters[].operator.auth, with token_ttl=5m token_max_ttl=5m token_no_default_policy=true token_type=service",
   "# and no token_num_uses: such tokens, and batch tokens, mint nothing",
 ];
 
 /** The rules that the enabled collectors and the runbooks in use need, and no others. */
-export function policyRules(settings: Settings, part: OnePolicy): readonly PolicyRule[] {
+export function policyRules(settings: Settings, part: PolicyPart): readonly PolicyRule[] {
   const { config } = settings;
+  const ofFeature = FEATURE_POLICIES.get(part);
+  if (ofFeature !== undefined) return ofFeature.rules(config);
   if (part === "operator") return operatorPolicy(operatorSetups(config));
   if (part === "investigation") return INVESTIGATION_POLICY;
-  if (part === "hardening") return mergePolicy([...HARDENING_POLICY, ...ROOT_TOKENS_POLICY]);
-  if (part === "drill") return restoreDrillPolicy(config.clusters.flatMap((each) => each.restoreDrill?.canary ?? []));
   if (part === "snapshots") return SNAPSHOT_POLICY;
   const reading = part === "runbooks" ? [] : exporterPolicy(config);
   const taking = part === "all" && config.clusters.some(takesWithReadToken) ? SNAPSHOT_POLICY : [];
@@ -181,14 +174,14 @@ function takesWithReadToken({ backups }: ClusterConfig): boolean {
   return backups.some(({ take }) => take !== undefined && take.token === undefined && take.auth === undefined);
 }
 
-function runbookRules(settings: Settings, part: OnePolicy): readonly PolicyRule[] {
+function runbookRules(settings: Settings, part: PolicyPart): readonly PolicyRule[] {
   return settings.config.clusters.some((cluster) => makesCalls(cluster, part))
     ? policyFor(policySources(settings))
     : readingPolicyFor(policySources(settings));
 }
 
 /** Whether the token with this part makes the cluster's approved calls. `operatorToken` has the part `runbooks`. */
-function makesCalls({ operator, operatorToken, readOnly }: ClusterConfig, part: OnePolicy): boolean {
+function makesCalls({ operator, operatorToken, readOnly }: ClusterConfig, part: PolicyPart): boolean {
   if (operator !== undefined || readOnly === true) return false;
   return part === "runbooks" || (part === "all" && operatorToken === undefined);
 }

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { featureKeys } from "../../features/index.ts";
 import { USUAL_PKI_MOUNTS } from "../../vocabulary/vault-policy.ts";
 import { Interval } from "../../runbook/schema.ts";
 import { Auth } from "./auth.ts";
@@ -7,7 +8,6 @@ import { LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";
 /** Each one costs requests and series. */
 const MAX_TOKENS = 100;
 const MAX_CANARIES = 20;
-const MAX_PREFIXES = 50;
 
 /** People copy paths with leading or trailing slashes, or from a URL. */
 const ApiPath = z
@@ -40,22 +40,6 @@ const Canary = z
   );
 export type Canary = z.infer<typeof Canary>;
 
-/** It goes into a policy, where wildcards and templates would widen it. */
-const KvPath = z
-  .string()
-  .overwrite((text) => text.trim().replaceAll(/^\/+(?:v1\/)?|\/+\*?$/gu, ""))
-  .regex(
-    /^(?!(?:.*\/)?(?:\.{0,2}|\+)(?:\/|$))[^*"`\\{}\t\r\n]+$/u,
-    "a path of whole names such as secret/shop, without wildcards, quotes, braces or empty parts",
-  );
-
-const RotationRule = z.strictObject({
-  prefix: KvPath.describe("A prefix or one secret of KV version 2, as `vault kv` takes it: `secret/shop`."),
-  maxAge: Interval.describe("A secret is overdue once its current version is this old: `90d`."),
-  mount: KvPath.optional().describe("The mount, if its path has a slash; default: the first part of `prefix`."),
-  namespace: KvPath.optional().describe("The mount's namespace, below the cluster's."),
-});
-
 export const Clients = z.strictObject({
   address: NodeAddress.optional().describe(
     "The address that clients use, usually a load balancer. It is checked like a node, and canaries go through it.",
@@ -66,11 +50,7 @@ export const Clients = z.strictObject({
     .default([...USUAL_PKI_MOUNTS])
     .describe("PKI mounts whose roles and settings `sealwatch policy` lets it read. Issuers are found in all mounts."),
   tokens: z.array(NamedToken).max(MAX_TOKENS).default([]).describe("Clients' tokens whose expiry is watched."),
-  secrets: z
-    .array(RotationRule)
-    .max(MAX_PREFIXES)
-    .optional()
-    .describe("KV secrets that must be rotated. Only metadata is read. Of overlapping prefixes, the longest decides."),
   canaries: z.array(Canary).max(MAX_CANARIES).default([]).describe("Requests that sealwatch makes as a client."),
+  ...featureKeys("clients"),
 });
 export type Clients = z.infer<typeof Clients>;

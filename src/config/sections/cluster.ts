@@ -1,13 +1,12 @@
 import { z } from "zod";
+import { featureKeys } from "../../features/index.ts";
 import { DEFAULT_POD_SELECTOR } from "../../vocabulary/pod-selector.ts";
 import { Interval } from "../../runbook/schema.ts";
 import { Auth } from "./auth.ts";
 import { Backup } from "./backup/backup.ts";
-import { RestoreDrill } from "./backup/restore-drill.ts";
+import { DrillSchedule } from "./backup/drill-schedule.ts";
 import { Clients } from "./clients.ts";
-import { KmsKey } from "./kms-key.ts";
 import { Kubernetes } from "./kubernetes.ts";
-import { SecretDelivery } from "./secret-delivery.ts";
 import { NodeAuditLog, NodeLog } from "./server-logs.ts";
 import { KeyHolders, RaftPath, ServerCommands } from "./site.ts";
 import { KubernetesName, LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";
@@ -119,88 +118,79 @@ const Node = z.strictObject({
   auditLog: NodeAuditLog.optional().describe("Its audit log, if sealwatch can read that as a file."),
 });
 
-export const Cluster = z.strictObject({
-  name: LowerCaseName.describe("Name that approvers type to confirm, and the value of the label `vault_cluster`."),
-  product: z
-    .enum(["auto", "vault", "openbao"])
-    .default("auto")
-    .describe("`auto` recognises the product by the keys in sys/health, because no endpoint names it."),
-  clusterId: z
-    .string()
-    .optional()
-    .describe("Expected cluster id; default: the first id that the unsealed cluster reports."),
-  namespace: z
-    .string()
-    .min(1)
-    .optional()
-    .describe("Namespace of the token; not sent with requests to paths of the root namespace."),
-  childNamespaces: z
-    .boolean()
-    .optional()
-    .describe(
-      "The printed policies also cover three levels of namespaces below the cluster's. `init` sets this if it finds a namespace. Default: no.",
+export const Cluster = z
+  .strictObject({
+    name: LowerCaseName.describe("Name that approvers type to confirm, and the value of the label `vault_cluster`."),
+    product: z
+      .enum(["auto", "vault", "openbao"])
+      .default("auto")
+      .describe("`auto` recognises the product by the keys in sys/health, because no endpoint names it."),
+    clusterId: z
+      .string()
+      .optional()
+      .describe("Expected cluster id; default: the first id that the unsealed cluster reports."),
+    namespace: z
+      .string()
+      .min(1)
+      .optional()
+      .describe("Namespace of the token; not sent with requests to paths of the root namespace."),
+    childNamespaces: z
+      .boolean()
+      .optional()
+      .describe(
+        "The printed policies also cover three levels of namespaces below the cluster's. `init` sets this if it finds a namespace. Default: no.",
+      ),
+    readDatabaseConnections: z
+      .boolean()
+      .optional()
+      .describe(
+        "The printed policies may read `database/config/*`, which `rotate-database-root` needs. That shows any password in a connection's URL. Default: no.",
+      ),
+    nodes: z.array(Node).default([]).describe("The cluster's nodes; at least one, unless `discovery` finds them."),
+    discovery: Discovery.optional().describe("Finds nodes in addition to the listed ones."),
+    metricsPort: z
+      .int()
+      .min(1)
+      .max(65_535)
+      .optional()
+      .describe("Gives each node without a `metricsAddress` one: its own scheme and host, with this port."),
+    kubernetes: Kubernetes.optional().describe(
+      "The StatefulSet that runs the nodes. With it, runbooks read pods and logs, and restart or scale behind gates.",
     ),
-  readDatabaseConnections: z
-    .boolean()
-    .optional()
-    .describe(
-      "The printed policies may read `database/config/*`, which `rotate-database-root` needs. That shows any password in a connection's URL. Default: no.",
+    expectedNodes: z
+      .int()
+      .positive()
+      .optional()
+      .describe("How many nodes there should be; default: the number listed, or the highest number ever discovered."),
+    tls: Tls.prefault({}),
+    token: SecretSource.optional().describe(
+      "Token for reading (`sealwatch policy exporter`). Without it, only collectors and checks that need no token work.",
     ),
-  nodes: z.array(Node).default([]).describe("The cluster's nodes; at least one, unless `discovery` finds them."),
-  discovery: Discovery.optional().describe("Finds nodes in addition to the listed ones."),
-  metricsPort: z
-    .int()
-    .min(1)
-    .max(65_535)
-    .optional()
-    .describe("Gives each node without a `metricsAddress` one: its own scheme and host, with this port."),
-  kubernetes: Kubernetes.optional().describe(
-    "The StatefulSet that runs the nodes. With it, runbooks read pods and logs, and restart or scale behind gates.",
-  ),
-  expectedNodes: z
-    .int()
-    .positive()
-    .optional()
-    .describe("How many nodes there should be; default: the number listed, or the highest number ever discovered."),
-  tls: Tls.prefault({}),
-  token: SecretSource.optional().describe(
-    "Token for reading (`sealwatch policy exporter`). Without it, only collectors and checks that need no token work.",
-  ),
-  auth: Auth.optional().describe("How sealwatch logs in for reading, instead of `token`."),
-  operatorToken: SecretSource.optional().describe(
-    "One token for all actions of runbooks (`sealwatch policy runbooks`); default: `token`. Prefer `operator`.",
-  ),
-  operator: Operator.optional().describe(
-    "Mints a token for each approved call, instead of using one that can always act.",
-  ),
-  readOnly: z
-    .boolean()
-    .optional()
-    .describe(
-      "sealwatch only watches: its policy allows no change, and a person makes each approved call with the command that the run shows. Default: no.",
+    auth: Auth.optional().describe("How sealwatch logs in for reading, instead of `token`."),
+    operatorToken: SecretSource.optional().describe(
+      "One token for all actions of runbooks (`sealwatch policy runbooks`); default: `token`. Prefer `operator`.",
     ),
-  commands: ServerCommands.optional().describe(
-    "What runbooks tell people to type, off Kubernetes. sealwatch never runs these.",
-  ),
-  raftPath: RaftPath.optional().describe(
-    '`path` in `storage "raft"` on the hosts, for commands; may hold `{node}`. Default: people replace RAFT_PATH.',
-  ),
-  keyHolders: KeyHolders.optional().describe(
-    "Who holds key shares or recovery keys: names, or a group and how to reach it.",
-  ),
-  clients: Clients.optional().describe("What clients depend on: their address, PKI mounts and tokens, and canaries."),
-  secretDelivery: SecretDelivery.optional().describe(
-    "What brings secrets to pods. Watching it needs a ClusterRole, but no access to Secrets.",
-  ),
-  backups: z.array(Backup).default([]),
-  restoreDrill: RestoreDrill.optional().describe(
-    "How `sealwatch drill restore` restores a backup into a scratch server.",
-  ),
-  kmsKeys: z.array(KmsKey).optional().describe("Auto-unseal keys whose state sealwatch reads from the KMS."),
-});
+    operator: Operator.optional().describe(
+      "Mints a token for each approved call, instead of using one that can always act.",
+    ),
+    readOnly: z
+      .boolean()
+      .optional()
+      .describe(
+        "sealwatch only watches: its policy allows no change, and a person makes each approved call with the command that the run shows. Default: no.",
+      ),
+    commands: ServerCommands.optional().describe(
+      "What runbooks tell people to type, off Kubernetes. sealwatch never runs these.",
+    ),
+    raftPath: RaftPath.optional().describe(
+      '`path` in `storage "raft"` on the hosts, for commands; may hold `{node}`. Default: people replace RAFT_PATH.',
+    ),
+    keyHolders: KeyHolders.optional().describe(
+      "Who holds key shares or recovery keys: names, or a group and how to reach it.",
+    ),
+    clients: Clients.optional().describe("What clients depend on: their address, PKI mounts and tokens, and canaries."),
+    backups: z.array(Backup).default([]),
+    restoreDrill: DrillSchedule.optional(),
+  })
+  .extend(featureKeys("cluster"));
 export type ClusterConfig = z.infer<typeof Cluster>;
-
-/** The credentials with which a restore drill reads the restored copy: its own token or login, or else the cluster's. */
-export function drillCredentials({ restoreDrill, ...cluster }: ClusterConfig): Pick<ClusterConfig, "token" | "auth"> {
-  return restoreDrill?.token === undefined && restoreDrill?.auth === undefined ? cluster : restoreDrill;
-}

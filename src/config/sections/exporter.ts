@@ -1,8 +1,9 @@
 import { z } from "zod";
+import { featureKeys, FEATURES } from "../../features/index.ts";
 import { Duration, Interval } from "../../runbook/schema.ts";
 
-/** Every collector, in the order of the page. The compiler demands each of them in `exporter/registry.ts`. */
-export const COLLECTORS = [
+/** In the order of the page. The compiler demands each of them in `exporter/registry.ts`. */
+export const CORE_COLLECTORS = [
   "node",
   "leadership",
   "raft",
@@ -17,16 +18,21 @@ export const COLLECTORS = [
   "ceremonies",
   "quotas",
   "kms",
-  "kms-key",
   "license",
-  "replication",
   "own-token",
   "problems",
-  "hardening",
 ] as const;
 
+const ofFeatures = FEATURES.flatMap(({ collectors = [] }) => collectors);
+
+export const COLLECTORS: readonly string[] = [...CORE_COLLECTORS, ...ofFeatures.map(({ name }) => name)];
+
 /** These put load on the active node or need rights of their own, so they must be enabled explicitly. */
-const OPT_IN: readonly string[] = ["lease-walk", "host", "hardening"];
+const OPT_IN: readonly string[] = [
+  "lease-walk",
+  "host",
+  ...ofFeatures.flatMap(({ name, isOptIn }) => (isOptIn ? [name] : [])),
+];
 
 export const DEFAULT_COLLECTORS = COLLECTORS.filter((name) => !OPT_IN.includes(name));
 
@@ -58,28 +64,6 @@ const LeaseWalk = z.strictObject({
     .describe("The walk stops when the node's `sys/health` is this many times slower than before the walk."),
 });
 
-const HardeningLimits = z.strictObject({
-  interval: Interval.prefault("6h").describe("How often the collector `hardening` reads a cluster."),
-  requestsPerSecond: z
-    .number()
-    .positive()
-    .max(200)
-    .default(20)
-    .describe("Maximum number of tokens or policies read per second."),
-  maxRequests: z
-    .int()
-    .positive()
-    .default(5000)
-    .describe("At most this many tokens are read, and as many policies; with more, the point is not good but unknown."),
-  kubernetesNodes: z
-    .boolean()
-    .optional()
-    .describe(
-      "Adds the cluster-wide `get` of Kubernetes nodes to the printed Roles and the chart, to read the pods' zones.",
-    ),
-});
-export type HardeningLimits = z.infer<typeof HardeningLimits>;
-
 /** Module is a set of collectors that `/probe?module=NAME` runs. */
 const Module = z.strictObject({
   collectors: Collectors.describe("Collectors that the module runs."),
@@ -109,12 +93,6 @@ export const Exporter = z.strictObject({
     .default(false)
     .describe("Also export the nine metrics of grapeshot/vault_exporter and its forks (`vault_up`, `vault_sealed` …)."),
   leaseWalk: LeaseWalk.prefault({}),
-  hardening: HardeningLimits.optional().describe(
-    "Limits of the collector `hardening` and of `sealwatch doctor --hardening`.",
-  ),
+  ...featureKeys("exporter"),
 });
 export type Exporter = z.infer<typeof Exporter>;
-
-export function hardeningLimits({ hardening }: Exporter): HardeningLimits {
-  return hardening ?? HardeningLimits.parse({});
-}

@@ -33,21 +33,6 @@ export type RecordedRun = {
   readonly keyringLoads?: readonly { readonly node: string; readonly at: Timestamp }[];
 };
 
-/** The promotion of a DR secondary. */
-export const Promotion = z.object({
-  /** The promoted cluster. */
-  cluster: z.string(),
-  run: z.string(),
-  at: z.number(),
-  /** The cluster was seen as the primary afterwards. */
-  isConfirmed: z.boolean(),
-  /** These two identify the old primary. Each is empty if the secondary did not report it. */
-  primaryAddress: z.string(),
-  replicationId: z.string(),
-});
-
-export type Promotion = z.infer<typeof Promotion>;
-
 export const Sighting = z.object({
   /** Absent for every node, including those that sealwatch cannot see. */
   node: z.string().optional(),

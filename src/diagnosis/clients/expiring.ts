@@ -1,7 +1,7 @@
 import type { CanaryResult } from "../facts/canaries.ts";
 import type { Dependency } from "../facts/dependencies.ts";
 import { thresholdsOf, type Finding, type ClusterState } from "../evaluation/problem.ts";
-import type { PrefixSummary } from "../rotation/summary.ts";
+import { fromFacts } from "../facts/index.ts";
 import { expiryHelp, describeExpiry, urgencyOf, type Expiry, type ExpiryUrgency } from "./expiry.ts";
 
 /** Limits the alerts of one problem. The list of expiries still shows the rest. */
@@ -59,8 +59,6 @@ export type ClientDependencyStatus = {
   readonly dependencies: readonly Dependency[] | undefined;
   /** Empty if the canaries could not be tried at this poll. */
   readonly canaries: readonly CanaryResult[];
-  /** The last known ages of secrets. */
-  readonly secrets: readonly PrefixSummary[];
 };
 
 export function buildClientDependencyStatus(state: ClusterState): ClientDependencyStatus {
@@ -73,18 +71,11 @@ export function buildClientDependencyStatus(state: ClusterState): ClientDependen
         : explainUnknownDates(state, ["pki", "token"]),
     dependencies: state.last.dependencies?.value.all,
     canaries: ("unknown" in canaries ? canaries.first?.value : canaries.value) ?? [],
-    secrets: lastSecretAges(state),
   };
 }
 
-function lastSecretAges({ facts: { secretAges }, last }: ClusterState): readonly PrefixSummary[] {
-  if ("value" in secretAges) return secretAges.value;
-  const gap = { kind: "failed", why: secretAges.unknown.message } as const;
-  return (last.secretAges?.value ?? []).map((each) => ({ ...each, gap }));
-}
-
 function listExpiries(state: Pick<ClusterState, "nodes" | "last">): readonly Expiry[] {
-  const { balancers, kmsKeys, license } = state.last;
+  const { balancers, license } = state.last;
   const dated = (kind: Expiry["kind"], subject: string, at: number | undefined): Expiry[] =>
     at === undefined ? [] : [{ kind, subject, name: "", at }];
   return byDate([
@@ -92,7 +83,7 @@ function listExpiries(state: Pick<ClusterState, "nodes" | "last">): readonly Exp
     ...[...state.nodes, ...(balancers?.value ?? [])].flatMap(({ name, membership, certificate }) =>
       membership === "stranger" ? [] : dated("certificate", name, certificate?.chainNotAfter),
     ),
-    ...(kmsKeys?.value.keys ?? []).flatMap(({ name, expiresAt }) => dated("kms-key", name, expiresAt)),
+    ...fromFacts(state.last, (fact, value) => fact.expiries?.(value)),
     ...dated("license", "", license?.value.expiresAt),
   ]);
 }

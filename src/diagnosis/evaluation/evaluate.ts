@@ -3,8 +3,7 @@ import type { ClusterSetup } from "../../vocabulary/cluster-setup.ts";
 import { clusterPorts } from "../../vocabulary/raft.ts";
 import { canRuleOut, isShownByAuditLog, withAuditFindings } from "../audit/findings.ts";
 import { buildClientDependencyStatus } from "../clients/expiring.ts";
-import { uncheckedParts } from "../delivery/verdict.ts";
-import type { FactName, Facts } from "../facts/index.ts";
+import { fromFacts, type FactName, type Facts } from "../facts/index.ts";
 import { sealAndVersion } from "../facts/layout.ts";
 import { explainMissing } from "../facts/missing-metrics.ts";
 import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluation.ts";
@@ -65,7 +64,6 @@ export function evaluateCluster(
     .map(({ problem, finding }) => toFound(problem, finding, { state, since, logs }))
     .toSorted(bySeverityThenAge);
   const isConsequence = (each: FoundProblem): boolean => found.some((cause) => explains(problems, cause, each));
-  const delivery = "value" in state.facts.delivery ? state.facts.delivery.value : undefined;
   return {
     evaluation: withSafeAdvice(problems, {
       cluster: state.cluster,
@@ -84,8 +82,11 @@ export function evaluateCluster(
         consequences: found.filter(isConsequence),
       }),
       unknown: unknown.filter(({ reason }) => reason !== "collector-off"),
-      unchecked: [...unknown.filter(({ reason }) => reason === "collector-off"), ...uncheckedParts(delivery)],
-      delivery,
+      unchecked: [
+        ...unknown.filter(({ reason }) => reason === "collector-off"),
+        ...fromFacts(state.facts, (fact, value) => fact.unchecked?.(value)),
+      ],
+      state: { facts: state.facts, last },
       ...(logs && { logs }),
       ...(state.audit && { audit: state.audit }),
       clients: buildClientDependencyStatus(state),

@@ -65,7 +65,7 @@ export type Evaluation = {
   readonly consequences: readonly FoundProblem[];
   /** Problems that can be neither confirmed nor ruled out, each with the reason. */
   readonly unknown: readonly UnknownProblem[];
-  /** The problems that were not checked because their collector is off, and the unchecked parts of secret delivery. */
+  /** The problems that were not checked because their collector is off, and what the facts left unchecked. */
   readonly unchecked?: readonly UnknownProblem[];
   /** The operations that people are running on the cluster through sealwatch. */
   readonly operations?: Facts["operations"] | undefined;
@@ -77,7 +77,8 @@ export type Evaluation = {
   /** Absent without an audit log. */
   readonly audit?: AuditEvidence;
   readonly clients?: ClientDependencyStatus;
-  readonly delivery?: Facts["delivery"] | undefined;
+  /** For the features, whose facts have no field here. */
+  readonly state?: Pick<ClusterState, "facts" | "last">;
   readonly auditing?: ClusterState["facts"]["auditing"];
   readonly namespaces?: ClusterState["facts"]["namespaces"];
   readonly outcomes?: ClusterState["facts"]["outcomes"];

@@ -50,6 +50,13 @@ export const EXPLAINED_BY_OUTAGES: ReadonlySet<string> = new Set([
   "voteless-nodes",
 ]);
 
+/** People cut off the KMS to make a seal last. The advice of these problems would restore it before a reopening. */
+export const KMS_PROBLEMS: ReadonlySet<string> = new Set([
+  "key-service-away",
+  "kms-key-disabled",
+  "seal-backend-fails",
+]);
+
 /** Whether the run's procedure can cause this problem, on whichever node. */
 export function canExplain(
   { procedure, explains }: Pick<RunInCharge, "procedure" | "explains">,
@@ -57,6 +64,7 @@ export function canExplain(
 ): boolean {
   return (
     explains.includes(problem) ||
+    (procedure === "sealing" && KMS_PROBLEMS.has(problem)) ||
     (NODES_DOWN[procedure] !== "none" && EXPLAINED_BY_RESTARTS.has(problem)) ||
     (NODES_DOWN[procedure] === "all" && EXPLAINED_BY_OUTAGES.has(problem))
   );

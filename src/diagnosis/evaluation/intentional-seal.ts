@@ -3,6 +3,7 @@ import { formatMinute } from "../../lib/iso-time.ts";
 import { isNodeUnsealed, type Operation, type Operations, type Seal } from "../facts/operations.ts";
 import type { SealCoverage } from "../facts/seal-coverage.ts";
 import type { Observation } from "../observation/observation.ts";
+import { KMS_PROBLEMS } from "./explained-problems.ts";
 
 export const SEALED_ON_PURPOSE = "sealed-on-purpose";
 export const UNSEALED_DURING_SEAL = "unsealed-during-seal";
@@ -82,9 +83,6 @@ export const ALERTS_OF_A_SEAL: ReadonlySet<string | undefined> = new Set([
 ]);
 
 const RUNBOOKS_THAT_UNSEAL: ReadonlySet<string | undefined> = new Set(["no-leader", "sealed-node", "lost-peer"]);
-
-/** People cut off the KMS to make a seal last. The advice of these problems would restore it before a reopening. */
-const KMS_PROBLEMS: ReadonlySet<string> = new Set(["key-service-away", "kms-key-disabled", "seal-backend-fails"]);
 
 type ProblemSummary = {
   readonly name: string;

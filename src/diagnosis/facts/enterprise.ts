@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
-import { healthLicense, licenseStatus, replicationStatus, type Replication } from "../../vault/endpoints/enterprise.ts";
+import { healthLicense, licenseStatus } from "../../vault/endpoints/enterprise.ts";
 import { sealBackendStatus } from "../../vault/endpoints/seal.ts";
 import { callBudget } from "../observation/call-budget.ts";
 import { defineFact, type FactReads } from "./fact.ts";
@@ -10,7 +10,7 @@ import { hasRecoveryKeys } from "./seal.ts";
 const DEADLINE_SHARE = 0.4;
 
 /** True if the server is not Vault Enterprise, so that its features do not apply. False if no node responds. */
-function isOtherEdition({ observation: { nodes } }: FactReads): boolean {
+export function isOtherEdition({ observation: { nodes } }: FactReads): boolean {
   const responses = nodes.flatMap(({ membership, status }) =>
     membership === "stranger" ? [] : (status?.health ?? []),
   );
@@ -50,16 +50,6 @@ export const license = defineFact<License>({
 function inMs(seconds: number | undefined): Timestamp | undefined {
   return seconds === undefined ? undefined : seconds * 1000;
 }
-
-export const replication = defineFact<readonly (Replication & { readonly name: string })[]>({
-  policy: [],
-  collector: "replication",
-  read: async (reads) => {
-    if (isOtherEdition(reads)) return [];
-    const { dr, performance } = await (await reads.active()).read(replicationStatus, callBudget(reads, DEADLINE_SHARE));
-    return [...(dr ? [{ name: "dr", ...dr }] : []), ...(performance ? [{ name: "performance", ...performance }] : [])];
-  },
-});
 
 export const LEASE_NATIVE = { held: "quota_lease_count_counter", limit: "quota_lease_count_max" };
 

@@ -1,8 +1,10 @@
+import type { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { Product } from "../../vault/cluster.ts";
+import type { Expiry } from "../clients/expiry.ts";
 import type { LeaderStatus } from "../observation/leader-status.ts";
 import type { Observation } from "../observation/observation.ts";
 import type { Reads } from "../observation/reads.ts";
@@ -81,6 +83,14 @@ export type Fact<T> = {
   readonly whyNever?: (value: T) => string | undefined;
   /** True if nothing shows that the cluster uses the feature. A denied read is then not evaluated, and not reported. */
   readonly isOptional?: (before: T | undefined) => boolean;
+  /** For a fact that cannot be read again during an outage: a stored value of this shape survives an upgrade. */
+  readonly durable?: z.ZodType;
+  /** The dates in the value at which something stops working. */
+  readonly expiries?: (value: T) => readonly Expiry[];
+  /** What could not be checked, although no problem is unknown because of it. */
+  readonly unchecked?: (
+    value: T,
+  ) => readonly { readonly name: string; readonly why: string; readonly reason: UnknownReason }[];
 };
 
 export function defineFact<T>(fact: Fact<T>): Fact<T> {

@@ -1,14 +1,13 @@
-import type { Fact } from "./fact.ts";
+import type { FeatureFacts } from "../../features/feature.ts";
+import { FEATURES } from "../../features/index.ts";
+import type { Fact, Reading } from "./fact.ts";
 import { auditDevices, auditing } from "./audit.ts";
 import { backups } from "./backups.ts";
 import { canaries } from "./canaries.ts";
 import { ceremonies } from "./ceremonies.ts";
-import { delivery } from "./delivery.ts";
 import { dependencies } from "./dependencies.ts";
-import { failingSeals, leaseQuotas, license, replication } from "./enterprise.ts";
-import { failover } from "./failover.ts";
+import { failingSeals, leaseQuotas, license } from "./enterprise.ts";
 import { notForwarding } from "./forwarding.ts";
-import { kmsKeys } from "./kms-keys.ts";
 import { latency } from "./latency.ts";
 import { machines } from "./machines.ts";
 import { balancers, layout } from "./layout.ts";
@@ -21,7 +20,6 @@ import { processes } from "./processes.ts";
 import { leaderless, progress } from "./progress.ts";
 import { answers, limits, revocations } from "./requests.ts";
 import { keyService, shares } from "./seal.ts";
-import { secretAges } from "./secret-ages.ts";
 import { servedIndex } from "./served.ts";
 import { gaugeNames, product } from "./server.ts";
 import { standbyReads } from "./standby-reads.ts";
@@ -29,7 +27,7 @@ import { storageWaits } from "./storage-waits.ts";
 import { irrevocable, keyringSince, leaseCount } from "./upkeep.ts";
 import { writes } from "./writes.ts";
 
-export const FACTS = {
+const CORE_FACTS = {
   addresses,
   answers,
   auditDevices,
@@ -38,15 +36,12 @@ export const FACTS = {
   balancers,
   canaries,
   ceremonies,
-  delivery,
   dependencies,
   failingSeals,
-  failover,
   gaugeNames,
   irrevocable,
   keyringSince,
   keyService,
-  kmsKeys,
   latency,
   layout,
   leaderless,
@@ -64,9 +59,7 @@ export const FACTS = {
   processes,
   product,
   progress,
-  replication,
   revocations,
-  secretAges,
   servedIndex,
   shares,
   standbyReads,
@@ -74,6 +67,23 @@ export const FACTS = {
   writes,
 };
 
-export type Facts = { readonly [F in keyof typeof FACTS]: (typeof FACTS)[F] extends Fact<infer T> ? T : never };
+type CoreFacts = { readonly [F in keyof typeof CORE_FACTS]: (typeof CORE_FACTS)[F] extends Fact<infer T> ? T : never };
+
+export type Facts = CoreFacts & FeatureFacts;
+
+export const FACTS = Object.assign({}, CORE_FACTS, ...FEATURES.map(({ facts }) => facts)) as {
+  readonly [F in FactName]: Fact<Facts[F]>;
+};
+
+/** What `pick` makes of each fact that has a value. */
+export function fromFacts<T>(
+  readings: { readonly [F in FactName]?: Reading<Facts[F]> },
+  pick: (fact: Fact<unknown>, value: unknown) => readonly T[] | undefined,
+): readonly T[] {
+  return (Object.keys(FACTS) as readonly FactName[]).flatMap((name) => {
+    const reading = readings[name];
+    return reading !== undefined && "value" in reading ? (pick(FACTS[name] as Fact<unknown>, reading.value) ?? []) : [];
+  });
+}
 
 export type FactName = keyof Facts;

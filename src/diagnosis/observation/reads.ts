@@ -1,5 +1,5 @@
 import type { BackupWatch } from "../../backup/watch.ts";
-import type { KeyReport } from "../../kms/report.ts";
+import type { FeatureSources } from "../../features/feature.ts";
 import type { AlertThresholds } from "../../vocabulary/alert-thresholds.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
@@ -8,9 +8,8 @@ import type { CallOptions } from "../../vault/call.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { Deadline } from "./call-budget.ts";
-import type { DeliverySource } from "../delivery/source.ts";
 import type { NodeProbe } from "./probe-nodes.ts";
-import type { Promotion, RecordedRun } from "../advice/recorded-run.ts";
+import type { RecordedRun } from "../advice/recorded-run.ts";
 
 /** One series of Vault's own metrics. `name` lacks the prefix (`vault_`, `openbao_`) and the host name. */
 export type NativeSample = {
@@ -38,17 +37,11 @@ export type Records = {
 };
 
 /** The sources of data about a cluster other than its nodes. */
-export type Sources = {
+export type Sources = FeatureSources & {
   /** The cluster's backup destinations; absent in a process that does not list them. */
   readonly backups?: (() => readonly BackupWatch[]) | undefined;
-  /** Absent if no KMS key is configured. */
-  readonly keys?: ((deadline: Deadline) => Promise<readonly KeyReport[]>) | undefined;
-  /** Absent without `secretDelivery`. */
-  readonly delivery?: DeliverySource | undefined;
   /** The runs that are open or ended after `since`; absent without a store. */
   readonly runs?: ((since: Timestamp) => Promise<readonly RecordedRun[]>) | undefined;
-  /** The promotions of other clusters; absent without a store. */
-  readonly promotions?: (() => Promise<readonly Promotion[]>) | undefined;
   /** Absent if no node has a log source. Never throws. */
   readonly logs?: ((signal: AbortSignal) => Promise<ClusterLogs | undefined>) | undefined;
   /** The restarted nodes whose counters are still to be read. It gives undefined for a cluster that had no restore. */

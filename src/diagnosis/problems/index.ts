@@ -1,3 +1,4 @@
+import { FEATURES } from "../../features/index.ts";
 import type { Problem } from "../evaluation/problem.ts";
 import { addressDown } from "./address-down.ts";
 import { auditDeviceBlocks } from "./audit-device-blocks.ts";
@@ -31,14 +32,10 @@ import { gaugesWithHost } from "./gauges-with-host.ts";
 import { hangingLeader } from "./hanging-leader.ts";
 import { hangingTakeover } from "./hanging-takeover.ts";
 import { highLatency } from "./high-latency.ts";
-import { injectorFailing } from "./injector-failing.ts";
 import { irrevocableLeases } from "./irrevocable-leases.ts";
 import { issuerExpires } from "./issuer-expires.ts";
 import { keyServiceAway } from "./key-service-away.ts";
 import { keyringOld } from "./keyring-old.ts";
-import { kmsKeyDisabled } from "./kms-key-disabled.ts";
-import { kmsKeyExpires } from "./kms-key-expires.ts";
-import { kmsKeyPendingDeletion } from "./kms-key-pending-deletion.ts";
 import { leaderErrors } from "./leader-errors.ts";
 import { leaderRestarts } from "./leader-restarts.ts";
 import { leaderWritesNothing } from "./leader-writes-nothing.ts";
@@ -72,18 +69,12 @@ import { quorumAtRisk } from "./quorum-at-risk.ts";
 import { refusingNode } from "./refusing-node.ts";
 import { rejectedShares } from "./rejected-shares.ts";
 import { removedNode } from "./removed-node.ts";
-import { replacedPrimary } from "./replaced-primary.ts";
-import { replicationBroken } from "./replication-broken.ts";
-import { replicationLagging } from "./replication-lagging.ts";
 import { requestLimit } from "./request-limit.ts";
 import { requestsFail } from "./requests-fail.ts";
 import { sealBackendFails } from "./seal-backend-fails.ts";
 import { sealedNamespace } from "./sealed-namespace.ts";
 import { sealedNode } from "./sealed-node.ts";
 import { sealedOnPurpose } from "./sealed-on-purpose.ts";
-import { secretStoreFailing } from "./secret-store-failing.ts";
-import { secretsNotSynced } from "./secrets-not-synced.ts";
-import { secretsOverdue } from "./secrets-overdue.ts";
 import { severalClusters } from "./several-clusters.ts";
 import { silentNode } from "./silent-node.ts";
 import { slowRequests } from "./slow-requests.ts";
@@ -114,8 +105,8 @@ import { voteWithoutNode } from "./vote-without-node.ts";
 import { votelessNodes } from "./voteless-nodes.ts";
 import { waitingPods } from "./waiting-pods.ts";
 
-/** Every problem; a test compares this list with the folder. */
-export const PROBLEMS: readonly Problem[] = [
+/** A test compares this list with the folder. */
+const CORE_PROBLEMS: readonly Problem[] = [
   addressDown,
   auditDeviceBlocks,
   auditDeviceFails,
@@ -149,14 +140,10 @@ export const PROBLEMS: readonly Problem[] = [
   hangingLeader,
   hangingTakeover,
   highLatency,
-  injectorFailing,
   irrevocableLeases,
   issuerExpires,
   keyringOld,
   keyServiceAway,
-  kmsKeyDisabled,
-  kmsKeyExpires,
-  kmsKeyPendingDeletion,
   leaderErrors,
   leaderRestarts,
   leaderWritesNothing,
@@ -189,17 +176,12 @@ export const PROBLEMS: readonly Problem[] = [
   refusingNode,
   rejectedShares,
   removedNode,
-  replacedPrimary,
-  replicationBroken,
-  replicationLagging,
   requestLimit,
   requestsFail,
   sealBackendFails,
   sealedNamespace,
   sealedNode,
   sealedOnPurpose,
-  secretStoreFailing,
-  secretsNotSynced,
   severalClusters,
   silentNode,
   slowRequests,
@@ -211,7 +193,6 @@ export const PROBLEMS: readonly Problem[] = [
   stoppedNode,
   storageDown,
   tokenExpires,
-  secretsOverdue,
   tokenExpiryImminent,
   tooFewVoters,
   twoLeaders,
@@ -231,3 +212,9 @@ export const PROBLEMS: readonly Problem[] = [
   votelessNodes,
   waitingPods,
 ];
+
+/** Every problem. The order decides between problems that are equally severe and old; the features' go in by name. */
+export const PROBLEMS: readonly Problem[] = FEATURES.flatMap(({ problems = [] }) => problems).reduce(
+  (all, problem) => all.toSpliced(all.findLastIndex(({ name }) => name < problem.name) + 1, 0, problem),
+  CORE_PROBLEMS,
+);

@@ -1,6 +1,5 @@
 import type { Expiry } from "../clients/expiry.ts";
 import type { Evaluation } from "../evaluation/evaluation.ts";
-import type { PrefixListing } from "../rotation/list-secrets.ts";
 
 export type ExpiryList = {
   readonly cluster: string;
@@ -11,13 +10,14 @@ export type ExpiryList = {
   readonly isComplete: boolean;
 };
 
-export function buildExpiryList(evaluation: Evaluation, secrets: readonly PrefixListing[]): ExpiryList {
+/** `further` has the lists of the features. */
+export function buildExpiryList(evaluation: Evaluation, further: readonly Omit<ExpiryList, "cluster">[]): ExpiryList {
   const { cluster, clients } = evaluation;
   return {
     cluster,
-    expiries: [clients, ...secrets].flatMap((source) => source?.expiries ?? []),
-    gaps: [...gapsOf(evaluation), ...secrets.flatMap(gapOfPrefix)],
-    isComplete: clients?.unread === undefined && secrets.every(({ gap }) => gap === undefined || gap.kind === "denied"),
+    expiries: [clients, ...further].flatMap((source) => source?.expiries ?? []),
+    gaps: [...gapsOf(evaluation), ...further.flatMap(({ gaps }) => gaps)],
+    isComplete: clients?.unread === undefined && further.every(({ isComplete }) => isComplete),
   };
 }
 
@@ -29,8 +29,4 @@ function gapsOf({ clients }: Evaluation): readonly string[] {
       : [`${subject} has more issuers or roles than are read`];
   });
   return [...(clients?.unread === undefined ? [] : [`the list is incomplete: ${clients.unread}`]), ...gaps];
-}
-
-function gapOfPrefix({ prefix, gap }: PrefixListing): readonly string[] {
-  return gap === undefined ? [] : [`the secrets in ${prefix} are not checked: ${gap.why}`];
 }

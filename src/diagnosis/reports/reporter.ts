@@ -1,10 +1,10 @@
+import type { ClusterConfig } from "../../config/sections/cluster.ts";
+import { FEATURES } from "../../features/index.ts";
 import type { Clock } from "../../lib/clock.ts";
-import type { SecretPrefix } from "../../vocabulary/secret-prefix.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { buildAuditView } from "../views/audit-view.ts";
 import type { Evaluation } from "../evaluation/evaluation.ts";
 import { recentChanges, type RecentChanges } from "./recent-changes.ts";
-import { listSecrets } from "../rotation/list-secrets.ts";
 import { buildStatusView, type ClusterStatusView } from "../views/status-view.ts";
 import type { WhyAnswer } from "../why/answer.ts";
 import { buildExpiryList, type ExpiryList } from "./expiry-list.ts";
@@ -33,7 +33,7 @@ type ReporterOptions = {
   readonly poll: (cluster: VaultCluster) => Promise<Evaluation>;
   /** Reads every PKI mount and token again, ignoring what is remembered of them. */
   readonly readAnew: ReporterOptions["poll"];
-  readonly secretPrefixes: (cluster: string) => readonly SecretPrefix[];
+  readonly configOf: (cluster: string) => ClusterConfig | undefined;
   /** Makes the next action name a runbook that can be started here. */
   readonly fitNextAction: (view: ClusterStatusView) => ClusterStatusView;
   readonly clock: Clock;
@@ -42,7 +42,7 @@ type ReporterOptions = {
 /**
  * A terminal with a configuration runs the reporter itself. The server runs it for a terminal with `--server` (P13).
  */
-export function createReporter({ poll, readAnew, secretPrefixes, fitNextAction, clock }: ReporterOptions): Reporter {
+export function createReporter({ poll, readAnew, configOf, fitNextAction, clock }: ReporterOptions): Reporter {
   return {
     status: async (cluster) => {
       const evaluation = await poll(cluster);
@@ -53,7 +53,10 @@ export function createReporter({ poll, readAnew, secretPrefixes, fitNextAction, 
       ...(await buildAuditView(await poll(cluster)).why.answer(query)),
     }),
     changes: async (cluster) => ({ cluster: cluster.name, ...recentChanges((await poll(cluster)).audit) }),
-    expiry: async (cluster) =>
-      buildExpiryList(await readAnew(cluster), await listSecrets(cluster, secretPrefixes(cluster.name), clock)),
+    expiry: async (cluster) => {
+      const [evaluation, config] = [await readAnew(cluster), configOf(cluster.name)];
+      const further = FEATURES.flatMap(({ listExpiries }) => (config && listExpiries?.(cluster, config, clock)) ?? []);
+      return buildExpiryList(evaluation, await Promise.all(further));
+    },
   };
 }

@@ -2,9 +2,9 @@
 import { toId } from "../../audit-log/activity/flows.ts";
 import { MAX_POLICIES, toName } from "../../audit-log/activity/names.ts";
 import { MAX_ENTITIES, type PolicyHolder } from "../../audit-log/activity/policy-holders.ts";
+import { policyNames } from "../../vault/endpoints/policies.ts";
 import type { ClientFix } from "../../vocabulary/client-fixes.ts";
 import { entityById } from "../../vault/endpoints/identity.ts";
-import { policyNames } from "../../vault/endpoints/inventory.ts";
 import { codeList } from "../audit/describe-change.ts";
 import type { AclRequest } from "../policies/evaluate-request.ts";
 import { changesNothingElse, takesNothing, type Proposal } from "../policies/propose-stanza.ts";

@@ -1,7 +1,7 @@
 import { policyOf, type Change } from "../../audit-log/activity/change.ts";
 import type { Endpoint, Parsed } from "../../vault/endpoint.ts";
-import { aclPolicy } from "../../vault/endpoints/hardening.ts";
 import { entityById, groupById } from "../../vault/endpoints/identity.ts";
+import { aclPolicy } from "../../vault/endpoints/policies.ts";
 import { parsePolicy } from "../policies/parse-policy.ts";
 import type { NamedPolicy } from "../policies/rules.ts";
 import type { Identity } from "../policies/templates.ts";

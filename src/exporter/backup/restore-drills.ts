@@ -1,4 +1,4 @@
-import type { DrillRecord } from "../../backup/drill/record.ts";
+import type { DrillRecord } from "../../backup/drill-record.ts";
 import type { BackupWatch } from "../../backup/watch.ts";
 import { gauge, withSamples, type Family, type FamilyDeclaration } from "../collector.ts";
 

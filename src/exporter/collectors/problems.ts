@@ -3,6 +3,7 @@ import type { Operation, Operations } from "../../diagnosis/facts/operations.ts"
 import { sealsInForce } from "../../diagnosis/evaluation/intentional-seal.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { isExplained } from "../../diagnosis/advice/run-in-charge.ts";
+import { FEATURES } from "../../features/index.ts";
 import { AUDIT_LOG_FAMILIES, auditLogFamilies } from "../audit-log-families.ts";
 import { CLIENT_FAMILIES, clientFamilies } from "../client-families.ts";
 import { gauge, withSamples, type Collector, type Sample } from "../collector.ts";
@@ -32,6 +33,8 @@ const operation = gauge(
   ["operation", "vault_node", "run"],
 );
 
+const OF_FEATURES = FEATURES.flatMap(({ diagnosisMetrics }) => diagnosisMetrics ?? []);
+
 export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()): Collector {
   return {
     name: "problems",
@@ -45,6 +48,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
       ...OUTCOME_FAMILIES,
       ...PROCESS_FAMILIES,
       ...CLIENT_FAMILIES,
+      ...OF_FEATURES.flatMap(({ families }) => families),
       ...AUDIT_LOG_FAMILIES,
     ],
     policy: DIAGNOSIS_POLICY,
@@ -81,6 +85,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
         ...outcomeFamilies(evaluation.outcomes),
         ...processFamilies(evaluation.processes),
         ...clientFamilies(evaluation),
+        ...OF_FEATURES.flatMap(({ collect }) => collect(evaluation)),
         ...auditLogFamilies(evaluation.audit),
       ];
     },

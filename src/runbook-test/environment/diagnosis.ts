@@ -4,13 +4,13 @@ import { diagnosisServices } from "../../app/diagnose.ts";
 import { withSources } from "../../app/open-diagnosis.ts";
 import { createDiagnosis } from "../../diagnosis/diagnosis.ts";
 import type { RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
+import type { Sources } from "../../diagnosis/observation/reads.ts";
+import type { Simulation } from "../../features/feature.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Procedure } from "../../vocabulary/procedure.ts";
 import { createRecordedRuns } from "../../runs/runner/recorded-runs.ts";
 import type { ClusterSetting } from "../cluster-setting.ts";
 import { simulatedAudit } from "./audit-log.ts";
-import { simulatedDelivery, simulatedRefresh } from "./delivery.ts";
-import { simulatedKms } from "./kms.ts";
 import { simulatedLogs } from "./server-logs.ts";
 import type { TestEnvironment } from "./test-environment.ts";
 
@@ -23,13 +23,13 @@ const PROCEDURE_OF: ReadonlyMap<string, Procedure> = new Map([
   ["upgrade", "upgrade"],
 ]);
 
-/** Knows the test's KMS key, its earlier runs and the run itself. A simulated cluster has no backups or collectors. */
+/** Knows the test's earlier runs and the run itself. A simulated cluster has no backups or collectors. */
 export function simulatedDiagnosis(
   { name, cluster, store, time, memory }: TestEnvironment,
   { runs = [] }: ClusterSetting,
   testStart: Timestamp,
+  simulations: readonly Simulation[],
 ): ActionServices {
-  const { request } = simulatedKms(cluster.kmsKey, testStart);
   const read = createRecordedRuns();
   const earlier = runs.map(({ runbook, age, outcome, called = [], interrupted, by, task }, index): RecordedRun => {
     const at = testStart - age;
@@ -53,11 +53,9 @@ export function simulatedDiagnosis(
       cutRotationAt: interrupted === true && called.at(-1) === rotateKeyring.name ? at : undefined,
     };
   });
-  const refreshDelivery = async (): Promise<void> => await simulatedRefresh(cluster.delivery());
-  const diagnosis = withSources({ ...createDiagnosis(memory), refreshDelivery }, () => ({
+  const diagnosis = withSources(createDiagnosis(memory), () => ({
     backups: () => [],
-    delivery: simulatedDelivery(cluster.delivery(), time.clock.now()),
-    keys: async (deadline) => await request(name, deadline),
+    ...(Object.assign({}, ...simulations.map(({ sources }) => sources?.())) as Sources),
     logs: async () => await Promise.resolve(simulatedLogs(cluster.loggedErrors, time.clock.now())),
     runs: async (since) => [...(await read(store.runs, name, since)), ...earlier],
   }));

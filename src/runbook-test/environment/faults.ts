@@ -5,7 +5,7 @@ import { rotateKeyring } from "../../sandbox/vault/routes/keys.ts";
 import { createControls, type Simulation } from "../../sandbox/vault/simulated-cluster.ts";
 import { nodeOf, type SimulatedClusterState } from "../../sandbox/vault/state.ts";
 import { commit, electNode, forgetShares, recoverMembers, removeMember } from "../../sandbox/vault/transitions.ts";
-import { NODE_CHANGES, type CertificateKind, type Change, type KeySetting, type OwnTokenSetting } from "../change.ts";
+import { NODE_CHANGES, type CertificateKind, type Change, type OwnTokenSetting } from "../change.ts";
 import { TOKENS, type Reply } from "./in-process-transport.ts";
 import { FIRST_OWN_TOKEN } from "./read-access.ts";
 import type { SimulatedSeals } from "./seals.ts";
@@ -29,9 +29,6 @@ export type ExtraFaults = {
   readonly errors: Map<string, RepeatedError>;
   readonly seals: SimulatedSeals;
   readonly audit: SimulatedAudit;
-  kmsKey: KeySetting | undefined;
-  delivery?: Change["delivery"];
-  drillLacks?: string;
   ownToken?: OwnTokenSetting;
   otherRun?: Change["otherRun"];
   configuredId?: string;
@@ -76,9 +73,6 @@ function changeServices(simulation: Simulation, change: Change, extra: ExtraFaul
   const { state } = simulation;
   if (change.storage !== undefined) createControls(simulation).setStorage(change.storage === "up");
   if (change.kms !== undefined) createControls(simulation).setKms(change.kms === "up");
-  if (change.drillLacks !== undefined) extra.drillLacks = change.drillLacks;
-  if (change.delivery !== undefined) extra.delivery = change.delivery;
-  if (change.kmsKey !== undefined) extra.kmsKey = { ...extra.kmsKey, ...change.kmsKey };
   for (const method of [change.mount, change.unmount].filter((each) => each !== undefined)) {
     const { namespace, path } = splitNamespace(state, method);
     const tables = tablesOf(state, namespace);

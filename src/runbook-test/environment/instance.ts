@@ -13,10 +13,8 @@ import type { PreparedTest } from "../test-file.ts";
 import type { ClusterSetting } from "../cluster-setting.ts";
 import { simulatedDiagnosis } from "./diagnosis.ts";
 import { createInProcessTransport } from "./in-process-transport.ts";
-import { simulatedKms } from "./kms.ts";
 import { simulatedWorkload } from "./kubernetes.ts";
 import { simulatedReadAccess } from "./read-access.ts";
-import { simulatedRestoreDrills } from "./restore-drills.ts";
 import { scriptedServices } from "./scripted-services.ts";
 import { createScriptedPrometheus, simulatedLastGood, simulatedList } from "./services.ts";
 import { TEST_START, type TestEnvironment } from "./test-environment.ts";
@@ -54,7 +52,6 @@ export function createInstance({ environment, prepared, number }: InstanceOption
     services: {
       ...servicesOf(environment, setting),
       ...virtualServices(environment, { own, setting }, timers, lifetime),
-      ...simulatedDiagnosis(environment, setting, TEST_START),
     },
     checks: new Map([...checks].map(([key, check]) => [key, countedCheck(check, lifetime)])),
     actions: new Map([...actions].map(([key, action]) => [key, countedAction(action, lifetime)])),
@@ -253,14 +250,15 @@ function virtualServices(
     lifetime.end();
     return await lifetime.never();
   };
+  const simulations = environment.simulations.map((simulate) => simulate(setting, { environment, die }));
   return {
     ...scriptedServices(own, { environment, pause, die }),
-    restoreDrills: simulatedRestoreDrills(setting, { environment, die }),
+    ...(Object.assign({}, ...simulations.map(({ services }) => services)) as ActionServices),
+    ...simulatedDiagnosis(environment, setting, TEST_START, simulations),
     workload: () =>
       environment.cluster.kubernetes &&
       simulatedWorkload(environment.cluster.kubernetes, { send: environment.send, die }),
     pause,
-    keyServices: simulatedKms(environment.cluster.kmsKey, TEST_START),
     readAccess: simulatedReadAccess(environment.cluster.ownToken),
     connectPort: async (address) => {
       const reached = environment.cluster.connects(address);

@@ -9,7 +9,7 @@ import type { Simulation } from "../../sandbox/vault/simulated-cluster.ts";
 import { createState, nodeOf } from "../../sandbox/vault/state.ts";
 import { createTokenAccess } from "../../sandbox/vault/token-access.ts";
 import { settle } from "../../sandbox/vault/transitions.ts";
-import type { CertificateKind, Change, KeySetting, OwnTokenSetting } from "../change.ts";
+import type { CertificateKind, Change, OwnTokenSetting } from "../change.ts";
 import { nodeNames } from "../test-file.ts";
 import type { ClusterSetting } from "../cluster-setting.ts";
 import { applyChange, createSimulatedAudit, leasesOf, type ExtraFaults } from "./faults.ts";
@@ -38,12 +38,10 @@ export type InProcessCluster = {
   /** Replaces the token's permissions with these rules. */
   readonly permit: (token: string, rules: readonly PolicyRule[]) => void;
   readonly certificateOf: (node: string) => CertificateKind;
-  readonly delivery: () => ExtraFaults["delivery"];
+  /** The changes so far, oldest first. The features simulate theirs from this list. */
+  readonly changes: readonly Change[];
   readonly loggedErrors: ExtraFaults["errors"];
-  /** The key's state as the KMS reports it; undefined if no key is configured. */
-  readonly kmsKey: () => KeySetting | undefined;
   readonly kubernetes: TestKubernetes | undefined;
-  readonly drillLacks: () => readonly string[];
   readonly ownToken: () => OwnTokenSetting;
   readonly otherRun: () => ExtraFaults["otherRun"];
   readonly configuredId: () => string | undefined;
@@ -64,9 +62,9 @@ export function createInProcessCluster(setting: ClusterSetting, clock: Clock): I
     seals: createSimulatedSeals(simulation),
     audit: createSimulatedAudit(),
     errors: new Map(),
-    kmsKey: setting.kmsKey,
     snapshotClusterId: setting.snapshotClusterId,
   };
+  const changes: Change[] = [];
   const kubernetes = setting.kubernetes && createTestKubernetes(setting.kubernetes, simulation);
   const present = (): void => {
     settle(state, clock.now());
@@ -86,6 +84,7 @@ export function createInProcessCluster(setting: ClusterSetting, clock: Clock): I
             ),
           ),
     change: async (change) => {
+      changes.push(change);
       await applyChange(simulation, change, extra);
       if (change.kubernetes !== undefined) await kubernetes?.change(change.kubernetes);
       present();
@@ -98,10 +97,8 @@ export function createInProcessCluster(setting: ClusterSetting, clock: Clock): I
     certificateOf: (name) => extra.certificates.get(name) ?? "good",
     state,
     kubernetes,
-    delivery: () => extra.delivery,
+    changes,
     loggedErrors: extra.errors,
-    kmsKey: () => extra.kmsKey,
-    drillLacks: () => (extra.drillLacks === undefined ? [] : [extra.drillLacks]),
     ownToken: () => extra.ownToken ?? {},
     otherRun: () => extra.otherRun,
     configuredId: () => extra.configuredId,

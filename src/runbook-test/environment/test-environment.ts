@@ -1,5 +1,7 @@
 import { actionPolicies, readingPolicyFor } from "../../actions/policy.ts";
 import { createDiagnosisMemory, type DiagnosisMemory } from "../../diagnosis/diagnosis.ts";
+import type { Simulate } from "../../features/feature.ts";
+import { FEATURES } from "../../features/index.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { mergePolicy } from "../../vocabulary/vault-policy.ts";
@@ -55,6 +57,7 @@ export type TestEnvironment = {
   readonly memory: DiagnosisMemory;
   readonly cluster: InProcessCluster;
   readonly script: Script;
+  readonly simulations: readonly Simulate[];
   readonly name: string;
   /** Undefined if the test configures no destination for snapshots. */
   readonly snapshots: MemorySnapshots | undefined;
@@ -117,13 +120,21 @@ export async function createTestEnvironment(
 ): Promise<TestEnvironment> {
   // Load the module now. Otherwise the first request would load it, and the order of events would depend on the disk.
   await loadNodeVault();
+  const simulations = await Promise.all(FEATURES.flatMap(({ loadSimulation }) => loadSimulation?.() ?? []));
   const { setting, entry, checks, actions } = prepared;
   const time = createVirtualTime(TEST_START - FAULT_AGE_MS);
   const cluster = createInProcessCluster(setting, time.clock);
   const sources = { runbooks: [entry.runbook, ...Object.values(entry.included)], checks, actions };
   cluster.permit(TOKENS.reading, readingPolicyFor(sources));
   cluster.permit(TOKENS.actions, mergePolicy(actionPolicies(sources).flatMap(({ rules }) => rules)));
-  const environment = new InMemoryEnvironment({ prepared, crash, time, cluster, store: createMemoryStore() });
+  const environment = new InMemoryEnvironment({
+    prepared,
+    crash,
+    time,
+    cluster,
+    simulations,
+    store: createMemoryStore(),
+  });
   await cluster.kubernetes?.change(setting.kubernetes ?? {});
   await environment.change(setting.faults ?? []);
   cluster.now();
@@ -131,7 +142,7 @@ export async function createTestEnvironment(
   return environment;
 }
 
-type EnvironmentOptions = Pick<TestEnvironment, "time" | "cluster" | "store"> & {
+type EnvironmentOptions = Pick<TestEnvironment, "time" | "cluster" | "simulations" | "store"> & {
   readonly prepared: PreparedTest;
   readonly crash: CrashPoint | undefined;
 };
@@ -143,6 +154,7 @@ class InMemoryEnvironment implements TestEnvironment {
   readonly memory: DiagnosisMemory = createDiagnosisMemory();
   readonly cluster: InProcessCluster;
   readonly script: Script;
+  readonly simulations: readonly Simulate[];
   readonly name: string;
   readonly snapshots: MemorySnapshots | undefined;
   readonly events: RunEvent[] = [];
@@ -162,11 +174,12 @@ class InMemoryEnvironment implements TestEnvironment {
   #diedInCallOf: string | undefined;
   #attempt: AttemptEvent | undefined;
 
-  constructor({ prepared, crash, time, store, cluster }: EnvironmentOptions) {
+  constructor({ prepared, crash, time, store, cluster, simulations }: EnvironmentOptions) {
     this.#prepared = prepared;
     this.time = time;
     this.store = store;
     this.cluster = cluster;
+    this.simulations = simulations;
     this.script = createScript(prepared.own);
     this.script.add(prepared.answers);
     const { name = "prod", snapshots } = prepared.setting;

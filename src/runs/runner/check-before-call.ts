@@ -1,4 +1,5 @@
 import type { ActionServices } from "../../actions/services.ts";
+import { FEATURES } from "../../features/index.ts";
 import type { Clock } from "../../lib/clock.ts";
 import { refusal } from "../../lib/failure.ts";
 import type { Effect } from "../engine/effects.ts";
@@ -49,12 +50,11 @@ function whyNotByRun(
 }
 
 /**
- * Guards the services that need an approval: a configured program, an HTTP request, a restore drill, a change in
- * Kubernetes. `authorize` is called right before one starts, and throws to prevent it. Probes are not guarded.
+ * Guards the services that need an approval: a configured program, an HTTP request, a change in Kubernetes, and
+ * what the features name. `authorize` is called right before one starts, and throws to prevent it. Probes are not guarded.
  */
 export function guardServices(services: ActionServices, authorize: () => Promise<void>): ActionServices {
-  const { exec, http, restoreDrills, workload } = services;
-  if ([exec, http, restoreDrills, workload].every((service) => service === undefined)) return services;
+  const { exec, http, workload } = services;
   const guarded =
     <Given extends unknown[], Result>(change: (...given: Given) => Promise<Result>) =>
     async (...given: Given): Promise<Result> => {
@@ -65,7 +65,7 @@ export function guardServices(services: ActionServices, authorize: () => Promise
     ...services,
     ...(exec && { exec: { ...exec, run: guarded(exec.run) } }),
     ...(http && { http: { ...http, change: guarded(http.change) } }),
-    ...(restoreDrills && { restoreDrills: { ...restoreDrills, run: guarded(restoreDrills.run) } }),
+    ...(Object.assign({}, ...FEATURES.map((feature) => feature.guardServices?.(services, guarded))) as ActionServices),
     ...(workload && {
       workload: (cluster) => {
         const found = workload(cluster);

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { DrillRecords } from "../../backup/drill/record.ts";
+import type { DrillRecords } from "../../backup/drill-record.ts";
 import type { RecordStore } from "../runner/ports.ts";
 
 const Stored = z.object({

@@ -1,10 +1,12 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
-import type { SecretPrefix } from "../../vocabulary/secret-prefix.ts";
 import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { enveloped, escapePath, type Endpoint } from "../endpoint.ts";
 
 /* The metadata of KV version 2. ON VERSION 1 THESE PATHS ARE SECRETS, so read `mountTypes` first. */
+
+/** Each part ends with a slash, or is empty. */
+export type KvFolder = { readonly namespace: string; readonly mount: string; readonly folder: string };
 
 const MountType = z
   .object({ type: z.string(), options: z.object({ version: z.string().optional() }).nullish() })
@@ -14,19 +16,19 @@ const MountType = z
   });
 
 /** `GET sys/mounts` (`read`): the type of each secrets engine by its path. KV is `kv-v1` or `kv-v2`. */
-export function mountTypes({ namespace }: SecretPrefix): Endpoint<Readonly<Record<string, string>>> {
+export function mountTypes({ namespace }: KvFolder): Endpoint<Readonly<Record<string, string>>> {
   const path = `${escapePath(namespace)}sys/mounts`;
   return { path, token: "read", response: enveloped(z.record(z.string(), MountType)) };
 }
 
-type KvMount = Pick<SecretPrefix, "namespace" | "mount">;
+type KvMount = Pick<KvFolder, "namespace" | "mount">;
 
 function metadataPath({ namespace, mount }: KvMount, path: string): string {
   return `${namespace}${mount}metadata/${path}`;
 }
 
 /** `LIST <mount>/metadata/<folder>` (`list`): folders end with a slash. `not-found` if it is empty. */
-export function secretNames(prefix: SecretPrefix, folder: string): Endpoint<readonly string[]> {
+export function secretNames(prefix: KvFolder, folder: string): Endpoint<readonly string[]> {
   return {
     path: escapePath(metadataPath(prefix, folder)),
     query: { list: "true" },
@@ -59,7 +61,7 @@ export function currentVersion(prefix: KvMount, path: string): Endpoint<SecretVe
 }
 
 /** A prefix may name one secret. Vault applies that rule to the list of a folder of the same name too. */
-export function secretMetadataPolicy(prefix: SecretPrefix): readonly PolicyRule[] {
+export function secretMetadataPolicy(prefix: KvFolder): readonly PolicyRule[] {
   const folder = metadataPath(prefix, prefix.folder);
   const paths = prefix.folder === "" ? [`${folder}*`] : [`${folder}*`, folder.slice(0, -1)];
   return [

@@ -1,3 +1,5 @@
+import { FEATURES } from "../../features/index.ts";
+
 /** The values of the chart's `ingress.publish` and `httpRoute.publish`. */
 export const ROUTE_GROUPS = ["pages", "api", "metrics", "slack", "webhook", "logs"] as const;
 
@@ -44,7 +46,7 @@ export const ROUTES: readonly Route[] = [
   { path: "/sign-in/begin", group: "pages", access: "sign-in" },
   { path: "/sign-in/callback", group: "pages", access: "sign-in" },
   { path: "/sign-in/end", group: "pages", access: "sign-in" },
-  { path: "/mcp", group: "api", access: "token" },
+  ...FEATURES.flatMap(({ routes = [] }) => routes),
   { path: "/api/*path", group: "api", access: "token" },
   { path: "/metrics", group: "metrics", access: "scrape" },
   { path: "/probe", group: "metrics", access: "scrape" },

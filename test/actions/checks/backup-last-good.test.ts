@@ -37,8 +37,8 @@ describe("backup.last-good", () => {
       seen.push(await search.lastDrill?.("far"));
       return await findsNone(cluster, search);
     };
-    const restoreDrills = { last: async (_cluster: string, destination: string) => ({ destination, passed: false }) };
-    await backupLastGood.read({ ...lost, services: { findLastGood, restoreDrills: restoreDrills as never } }, {});
+    const lastDrill = async (_cluster: string, destination: string) => ({ destination, passed: false });
+    await backupLastGood.read({ ...lost, services: { findLastGood, lastDrill: lastDrill as never } }, {});
     expect(seen).toEqual([{ destination: "far", passed: false }]);
   });
 

@@ -1,16 +1,15 @@
-import { readdirSync } from "node:fs";
+import { globSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
+import { basename } from "node:path";
 import { fill } from "../../../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { evaluateSketch } from "../cluster-state.ts";
 
-const FOLDER = new URL("../../../src/diagnosis/problems/", import.meta.url);
-
 describe("the problems", () => {
-  it("are the files of their folder, each by its name", () => {
-    const files = readdirSync(FOLDER).map((file) => file.replace(/[.]ts$/u, ""));
+  it("are the files of the folders `problems`, each by its name", () => {
+    const files = globSync("src/{diagnosis,features/*}/problems/*.ts").map((file) => basename(file, ".ts"));
 
-    expect([...PROBLEMS.map(({ name }) => name), "index"].toSorted()).toEqual(files.toSorted());
+    expect(PROBLEMS.map(({ name }) => name).toSorted()).toEqual(files.filter((name) => name !== "index").toSorted());
   });
 
   it("are none in a healthy cluster", () => {

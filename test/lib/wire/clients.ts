@@ -5,7 +5,7 @@
 import { createPrometheusClient } from "../../../src/alerting/prometheus.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { createS3Destination } from "../../../src/backup/destinations/s3.ts";
-import { createAwsKey } from "../../../src/kms/aws.ts";
+import { createAwsKey } from "../../../src/features/kms-keys/providers/aws.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import { createIdTokens } from "../../../src/people/identity/id-tokens.ts";

@@ -1,13 +1,13 @@
 import { inspect } from "node:util";
 import { expect, it } from "@jest/globals";
 import { systemTimers } from "../../../src/app/system.ts";
-import { evaluateKmsKeys } from "../../../src/cli/doctor/kms-keys.ts";
+import { evaluateKmsKeys } from "../../../src/features/kms-keys/doctor.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { createKmsKeyCollector } from "../../../src/exporter/collectors/kms-key.ts";
-import type { Key } from "../../../src/kms/key.ts";
-import { readKey } from "../../../src/kms/read.ts";
-import { reportOn } from "../../../src/kms/report.ts";
-import { createKeyWatch } from "../../../src/kms/watch.ts";
+import { createKmsKeyCollector } from "../../../src/features/kms-keys/collector.ts";
+import type { Key } from "../../../src/features/kms-keys/key.ts";
+import { readKey } from "../../../src/features/kms-keys/read.ts";
+import { reportOn } from "../../../src/features/kms-keys/report.ts";
+import { createKeyWatch } from "../../../src/features/kms-keys/watch.ts";
 import { silentLogger, type LogFacts } from "../../../src/lib/logger.ts";
 import { serveHttp } from "../../backup/fault-server.ts";
 import { evaluateSketch } from "../../diagnosis/cluster-state.ts";
@@ -102,7 +102,15 @@ async function watchOnce(key: Key) {
   const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "sealed" }] });
   const evaluation = evaluateSketch({ facts: { kmsKeys: { keys: [report], unread: undefined } } });
   const [verdict] = evaluateKmsKeys({ evaluation }, [report]);
-  return { report, log, verdict, metrics: await outcomeOf(cluster, createKmsKeyCollector([watch])) };
+  return {
+    report,
+    log,
+    verdict,
+    metrics: await outcomeOf(
+      cluster,
+      createKmsKeyCollector(async () => [watch]),
+    ),
+  };
 }
 
 export async function readOnce(key: Key) {

@@ -65,7 +65,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the exporter through the sta
     listen: "127.0.0.1:0",
     store: { path: join(directory, "sealwatch.db") },
     exporter: {
-      // The hardening is read too seldom to follow these states; test/diagnosis/hardening has its real servers.
+      // The hardening is read too seldom to follow these states; test/features/hardening has its real servers.
       collectors: COLLECTORS.filter((name) => name !== "hardening"),
       readInterval: "0s",
       leaseWalk: { interval: "5s", requestsPerSecond: 50 },

@@ -48,7 +48,8 @@ const plants: readonly Plant[] = [
     ...usesType(`src/${rooms[index]}/looks-ahead.ts`, next),
   })),
   ...inner.map(([folder, { imports }]) => {
-    const [other = ""] = inner.find(([name]) => !["lib", folder, ...imports].includes(name)) ?? [];
+    const [other = ""] =
+      inner.find(([name]) => !["lib", "vocabulary", "redaction", folder, ...imports].includes(name)) ?? [];
     return { rule: `imports-of-${folder}`, ...usesValue(`src/${folder}/imports.ts`, other) };
   }),
   ...inner.map(([folder]) => ({
@@ -79,7 +80,13 @@ const plants: readonly Plant[] = [
   { rule: "order-of-app", ...usesType("src/app/knows-the-demo.ts", "demo/slack") },
   { rule: "web-without-slack", ...usesType("src/web/knows-slack.ts", "slack") },
   { rule: "runs-without-exporter", ...usesType("src/runs/metrics/knows-the-exporter.ts", "exporter") },
-  { rule: "kms-without-backup", ...usesType("src/kms/knows-a-backup.ts", "backup") },
+  { rule: "core-without-features", ...usesType("src/diagnosis/knows-a-feature.ts", "features/one") },
+  { rule: "core-without-features", ...usesValue("src/cli/knows-a-feature.ts", "features/one") },
+  { rule: "core-without-features", ...usesType("src/features/feature.ts", "features/one") },
+  { rule: "features-stand-alone", ...usesType("src/features/two/knows-another.ts", "features/one") },
+  { rule: "features-stand-alone", file: "src/features/two/lists.ts", text: `export { target } from "../index.ts";` },
+  { rule: "features-by-their-index", ...usesValue("src/features/index.ts", "features/one") },
+  { rule: "drivers-of-features", file: "src/features/one/speaks-slack.ts", text: `export { App } from "@slack/bolt";` },
   { rule: "order-of-web", ...usesType("src/web/knows-the-app.ts", "app") },
   {
     rule: "no-io-in-runs/engine",
@@ -118,12 +125,15 @@ const permitted: Readonly<Record<string, string>> = {
   "src/lib/wire/dials.ts": `export { connect } from "node:tls"; export { request } from "undici";`,
   "src/app/wires.ts": `export { target as a } from "../slack/target.ts"; export { target as b } from "../runs/store/target.ts"; export { pino } from "pino";`,
   "tools/reads.ts": `export { target } from "../src/app/target.ts"; export { parse } from "yaml";`,
+  "src/diagnosis/lists.ts": `export { target } from "../features/index.ts";`,
+  "src/features/one/uses-the-core.ts": `export { target as a } from "../../cli/target.ts"; export { target } from "./target.ts";`,
   "src/demo/plays.ts": `export { target } from "../sandbox/target.ts";`,
 };
 
 /** Files that the plants lead to. */
 const targets = [
   ...[...rooms, ...Object.keys(parts)].map((folder) => `src/${folder}/target.ts`),
+  "src/features/one/target.ts",
   "src/actions/checks/two.ts",
   "src/exporter/collectors/two.ts",
   "test/target.ts",
@@ -179,6 +189,6 @@ describe("the import rules on the program", () => {
     const entries = await readdir(join(root, "src"), { withFileTypes: true });
     const present = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
 
-    expect([...present].sort()).toEqual([...rooms].sort());
+    expect([...present].sort()).toEqual([...rooms, "features"].sort());
   });
 });

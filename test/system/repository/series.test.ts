@@ -43,7 +43,7 @@ describe("the series of the exporter", () => {
 
   it("that are documented are all emitted", () => {
     const elsewhere = [...documented].filter((name) => name.startsWith("sealwatch_") && !emitted.has(name));
-    // Only with runs, with schedules, with scheduled snapshots, with Slack, with a web configuration file and with something wrong: their tests are test/app/run-metrics.core.test.ts, test/app/schedules.core.test.ts, test/backup/take/agent.test.ts, test/slack/metrics, test/config/watch-web-config.core.test.ts and test/app/serve-faults.core.test.ts.
+    // Only with runs, with schedules, with scheduled snapshots, with Slack, with a web configuration file and with something wrong: their tests are test/app/run-metrics.core.test.ts, test/app/schedules.core.test.ts, test/features/snapshot-agent/agent.test.ts, test/slack/metrics, test/config/watch-web-config.core.test.ts and test/app/serve-faults.core.test.ts.
     const ofOthers =
       /^sealwatch_(?:slack_|part_|run_|runs_|runbook_|schedule_|snapshot_|approvals_|break_glass_|cluster_lock_)/u;
     // Only with a PKI or a canary: test/diagnosis/clients. Only with an audit log: test/system/alerts/cases/audit-log.slow.test.ts.
@@ -53,11 +53,11 @@ describe("the series of the exporter", () => {
       // Only with clients: test/diagnosis/outcomes.
       "sealwatch_mount_failures_total",
       "sealwatch_mount_successes_total",
-      // Only with clients.secrets: test/diagnosis/rotation.
+      // Only with clients.secrets: test/features/secret-rotation.
       "sealwatch_prefix_misconfigured",
       // Only with two problems at once: test/diagnosis/guards/safe-advice.core.test.ts.
       "sealwatch_problem_advice_withheld",
-      // Only with clients.secrets: test/diagnosis/rotation.
+      // Only with clients.secrets: test/features/secret-rotation.
       "sealwatch_secrets",
       "sealwatch_secrets_checked",
       // Only where the server has process_*: test/system/outages/leader.slow.test.ts.

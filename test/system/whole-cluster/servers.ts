@@ -1,7 +1,7 @@
 /* Installs three servers with values of the official charts, and plays their administrator and key holders. */
 import { readFile } from "node:fs/promises";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { typeShare } from "../../backup/drill/drill-source.ts";
+import { typeShare } from "../../features/restore-drill/drill-source.ts";
 import { SEAL_STANZA, startKms } from "./kms.ts";
 import * as setting from "./setting.ts";
 import { eventually, shell, SLOWLY } from "./shell.ts";

@@ -1,15 +1,12 @@
-import type { PrefixSummary } from "../../../diagnosis/rotation/summary.ts";
-import { ok, splitAdvice, warning, type Verdict } from "../../verdict.ts";
+import { ok } from "../../verdict.ts";
 import type { Rule } from "../rule.ts";
 
-/** Lists what else sealwatch could monitor about clients. It warns only of what the configuration asks for in vain. */
+/** Lists what else sealwatch could monitor about clients. */
 export const clients: Rule = {
   name: "clients",
   evaluate: ({ evaluation, config }) => {
     const { dependencies, unread = "the mounts were not listed" } = evaluation.clients ?? {};
-    const secrets = (evaluation.clients?.secrets ?? []).map(describePrefix);
-    if (dependencies === undefined)
-      return [ok(`the expiry of issuers and tokens is not watched: ${unread}`), ...secrets];
+    if (dependencies === undefined) return [ok(`the expiry of issuers and tokens is not watched: ${unread}`)];
     const count = (kind: string): number => dependencies.filter((each) => each.kind === kind).length;
     const seen = `watches the expiry of ${count("pki")} PKI mount(s) and ${count("token")} token(s)`;
     const denied = dependencies.filter(({ found }) => found?.gap === "denied").map(({ subject }) => subject);
@@ -19,13 +16,6 @@ export const clients: Rule = {
       ok(
         `${seen}${denied.length === 0 ? "" : roles}${address ? "; set clients.address to watch a load balancer" : ""}`,
       ),
-      ...secrets,
     ];
   },
 };
-
-function describePrefix({ prefix, overdue, current, gap }: PrefixSummary): Verdict {
-  if (gap === undefined) return ok(`watches the age of ${overdue + current} secret(s) in ${prefix}`);
-  const seen = `the secrets in ${prefix} are not checked: ${gap.why}`;
-  return gap.kind === "pending" ? ok(seen) : warning(...splitAdvice(seen, "try again in a moment"));
-}

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { OpenBaoCluster, ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
-import { createMotoKey, REGION } from "../../../kms/moto-key.ts";
+import { createMotoKey, REGION } from "../../../features/kms-keys/providers/moto-key.ts";
 import { MOTO_KEYS, startMoto } from "../../../support/moto.ts";
 import { openBaoForTest } from "../../../support/openbao.ts";
 import { describeWith } from "../../../support/real.ts";

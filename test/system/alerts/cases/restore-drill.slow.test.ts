@@ -3,7 +3,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "@jest/globals";
 import { main } from "../../../../src/cli/main.ts";
-import { keyHolders } from "../../../backup/drill/drill-source.ts";
+import { keyHolders } from "../../../features/restore-drill/drill-source.ts";
 import { captureIo } from "../../../cli/captured-io.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import { describeWith } from "../../../support/real.ts";

@@ -1,5 +1,5 @@
-import { externalSecret, ready, store } from "../../../diagnosis/delivery/objects.ts";
-import { apply, DELIVERY_NEEDS, startDelivery } from "../../../diagnosis/delivery/real-delivery.ts";
+import { externalSecret, ready, store } from "../../../features/secret-delivery/objects.ts";
+import { apply, DELIVERY_NEEDS, startDelivery } from "../../../features/secret-delivery/real-delivery.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { runTestCases } from "./run-test-cases.ts";
 

@@ -2,7 +2,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
-import { describeRun } from "../../../../src/assistant/describe-run.ts";
+import { describeRun } from "../../../../src/features/assistant/describe-run.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { ACTIONS } from "../../../../src/slack/ids.ts";
 import { every } from "../../outages/application.ts";

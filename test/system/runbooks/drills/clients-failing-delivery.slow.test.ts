@@ -1,8 +1,8 @@
 /* Vault runs outside Kubernetes. The API server is real, and the tests do what the controllers would. */
 import { afterAll, afterEach, beforeAll, expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import { deliveryGrants } from "../../../../src/vocabulary/delivery-grants.ts";
-import { externalSecret, leased, ready, store, unhealthy, vso } from "../../../diagnosis/delivery/objects.ts";
+import { deliveryGrants } from "../../../../src/features/secret-delivery/grants.ts";
+import { externalSecret, leased, ready, store, unhealthy, vso } from "../../../features/secret-delivery/objects.ts";
 import {
   apply,
   CRDS,
@@ -13,7 +13,7 @@ import {
   startDelivery,
   warn,
   webhook,
-} from "../../../diagnosis/delivery/real-delivery.ts";
+} from "../../../features/secret-delivery/real-delivery.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { call } from "../../../cli/captured-io.ts";
 import { startDrill } from "./drill-fixture.ts";

@@ -4,7 +4,12 @@ import { describe, expect, it, jest } from "@jest/globals";
 import { parse, stringify } from "yaml";
 import type { OpenBaoCluster } from "../../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
-import { CONFIDENTIAL, prepareRestoreDrill, typeShare, unsealCommandIn } from "../../../backup/drill/drill-source.ts";
+import {
+  CONFIDENTIAL,
+  prepareRestoreDrill,
+  typeShare,
+  unsealCommandIn,
+} from "../../../features/restore-drill/drill-source.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import { describeOnBoth } from "../../../support/real.ts";
 import { giveUp } from "../../../support/slack-actions.ts";

@@ -45,7 +45,8 @@ const servesClients = ({ system }: SimulatedClusterState): boolean =>
 function haveClientsRecovered({ environment, inputs, setting, state, before }: End): boolean {
   const fault = setting.faults?.find(({ delivery }) => delivery !== undefined)?.delivery;
   const isDelivery = fault !== undefined && (inputs["alert"] === "VaultSecretStoreFailing" || servesClients(before));
-  return isDelivery ? environment.cluster.delivery() !== fault : servesClients(state);
+  const now = environment.cluster.changes.findLast(({ delivery }) => delivery !== undefined)?.delivery;
+  return isDelivery ? now !== fault : servesClients(state);
 }
 
 /** For each runbook, what must be true when its run ends as "Resolved". */

@@ -1,0 +1,50 @@
+import type { Deadline } from "../../diagnosis/observation/call-budget.ts";
+import type { Feature } from "../feature.ts";
+import { kmsKeys as check } from "./check.ts";
+import { createKmsKeyCollector } from "./collector.ts";
+import { CLUSTER_KEYS } from "./config.ts";
+import { kmsKeys as fact, type KmsKeys } from "./fact.ts";
+import { open } from "./open.ts";
+import { kmsKeyDisabled } from "./problems/kms-key-disabled.ts";
+import { kmsKeyExpires } from "./problems/kms-key-expires.ts";
+import { kmsKeyPendingDeletion } from "./problems/kms-key-pending-deletion.ts";
+import type { KeyReport, KmsKeyReader } from "./report.ts";
+import { TEST_CHANGE_KEYS, TEST_CLUSTER_KEYS } from "./test-keys.ts";
+
+declare module "../feature.ts" {
+  interface ClusterKeys {
+    readonly kmsKeys: typeof CLUSTER_KEYS.kmsKeys;
+  }
+  interface TestClusterKeys {
+    readonly kmsKey: typeof TEST_CLUSTER_KEYS.kmsKey;
+  }
+  interface TestChangeKeys {
+    readonly kmsKey: typeof TEST_CHANGE_KEYS.kmsKey;
+  }
+  interface FeatureFacts {
+    readonly kmsKeys: KmsKeys;
+  }
+  interface FeatureSources {
+    readonly keys?: ((deadline: Deadline) => Promise<readonly KeyReport[]>) | undefined;
+  }
+  interface FeatureServices {
+    readonly keyServices?: KmsKeyReader | undefined;
+  }
+}
+
+/** Reads the state of auto-unseal keys from their KMS, with one file for each provider. */
+export const kmsKeys: Feature = {
+  keys: { cluster: CLUSTER_KEYS, testCluster: TEST_CLUSTER_KEYS, testChange: TEST_CHANGE_KEYS },
+  optionalParts: [
+    ["clusters", "*", "kmsKeys", "*"],
+    ["clusters", "*", "kmsKeys"],
+  ],
+  checkConfig: async (config, dependencies) =>
+    await (await import("./check-config.ts")).checkConfig(config, dependencies),
+  facts: { kmsKeys: fact },
+  problems: [kmsKeyDisabled, kmsKeyExpires, kmsKeyPendingDeletion],
+  collectors: [createKmsKeyCollector(async () => [])],
+  checks: [check],
+  open,
+  loadSimulation: async () => (await import("./simulation.ts")).simulate,
+};
