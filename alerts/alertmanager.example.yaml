@@ -196,7 +196,13 @@ inhibit_rules:
   # From the problems, by `npm run generate`: a cause silences the alerts that are only its consequence.
   - source_matchers:
       [
-        alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultDataRolledBack|VaultLeaderHangs|VaultLeaderUnreachable|VaultNodeHasOldData|VaultNodeNotMember|VaultSealMigrationUnfinished|VaultSealOutdated|VaultTakeoverHangs",
+        alertname =~ "VaultCertificateEnded|VaultCertificateNotBegun|VaultCertificateOtherName|VaultCertificateUnknownAuthority|VaultClientCertificateRefused|VaultDataRolledBack|VaultLeaderHangs",
+      ]
+    target_matchers: [alertname = "VaultNodeUnreachable", vault_cluster != ""]
+    equal: [vault_cluster, vault_node]
+  - source_matchers:
+      [
+        alertname =~ "VaultLeaderUnreachable|VaultNodeHasOldData|VaultNodeNotMember|VaultSealMigrationUnfinished|VaultSealOutdated|VaultTakeoverHangs",
       ]
     target_matchers: [alertname = "VaultNodeUnreachable", vault_cluster != ""]
     equal: [vault_cluster, vault_node]

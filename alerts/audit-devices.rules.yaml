@@ -15,15 +15,8 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: >-
-            {{ $labels.vault_cluster }} has
-            {{ if eq $value 0.0 }}no audit device: nothing records who reads its secrets.
-            {{- else if eq $value 1.0 }}one audit device only: when that cannot write, every request is refused.
-            {{- else }}fewer audit devices than it should have.{{ end }}
+          summary: "{{ $labels.vault_cluster }} has too few audit devices: {{ $value }}."
           description: >-
-            Audit devices: {{ $value }}. A second one keeps {{ $labels.vault_cluster }} serving when the first fails.
-            One that blocks still holds up every request, so do not use a named pipe or a network disk.
-            Next: add a file device on a local disk of its own, whose path exists on every node. On HashiCorp's Vault:
-            `vault audit enable -path=NAME file file_path=PATH`. On OpenBao: the same `audit` block in the configuration
-            of every node.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultAuditDevicesTooFew"
+            With one device, every request is refused while that device cannot write. Without a device, nothing records
+            who reads secrets.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultAuditDevicesTooFew"

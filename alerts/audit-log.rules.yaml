@@ -6,11 +6,15 @@
 groups:
   - name: sealwatch-audit-log
     rules:
+      - record: cluster_event:sealwatch_audit_log_event_age_seconds:recent
+        # The age of the last event of each kind, for as long as it alerts.
+        expr: |
+          time() - max by (vault_cluster, event) (max_over_time(sealwatch_audit_log_event_timestamp_seconds[15m]) > 0)
+            < 60 * 15 # threshold auditEventMinutes: How long an event of the audit log alerts.
+
       - alert: VaultRootTokenUsed
         expr: |
-          (time() - max by (vault_cluster) (
-            max_over_time(sealwatch_audit_log_event_timestamp_seconds{event="root-token"}[15m]) > 0
-          )) / 60 < 15 # threshold auditEventMinutes: How long an event of the audit log alerts.
+          max by (vault_cluster) (cluster_event:sealwatch_audit_log_event_age_seconds:recent{event="root-token"})
         for: 0m
         labels:
           severity: critical
@@ -18,18 +22,14 @@ groups:
         annotations:
           summary: A root token was used on {{ $labels.vault_cluster }}.
           description: >-
-            No policy limits a root token.
-            Next: run `sealwatch changes {{ $labels.vault_cluster }}` or `/vault changes {{ $labels.vault_cluster }}`,
-            which names the caller.
-            If the work was not planned, revoke the token and treat it as an intrusion.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultRootTokenUsed"
+            No policy limits a root token, so an unplanned use may be an intrusion.
+            `sealwatch changes {{ $labels.vault_cluster }}` names the caller.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultRootTokenUsed"
 
       - alert: VaultSealCalled
         # VaultNodeSealed is the page.
         expr: |
-          (time() - max by (vault_cluster) (
-            max_over_time(sealwatch_audit_log_event_timestamp_seconds{event="seal"}[15m]) > 0
-          )) / 60 < 15 # threshold auditEventMinutes: How long an event of the audit log alerts.
+          max by (vault_cluster) (cluster_event:sealwatch_audit_log_event_age_seconds:recent{event="seal"})
         for: 0m
         labels:
           severity: warning
@@ -37,18 +37,14 @@ groups:
         annotations:
           summary: A caller asked {{ $labels.vault_cluster }} to seal a node.
           description: >-
-            The audit log does not say whether the call was allowed.
-            Next: run `sealwatch changes {{ $labels.vault_cluster }}` or `/vault changes {{ $labels.vault_cluster }}`,
-            which names the caller.
-            Ask the caller why: a seal may be the answer to an intrusion.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultSealCalled"
+            A seal may be the response to an intrusion, and the audit log does not say whether the call was allowed.
+            `sealwatch changes {{ $labels.vault_cluster }}` names the caller.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultSealCalled"
 
       - alert: VaultPolicyChanged
         # Info, because pipelines change policies every day.
         expr: |
-          (time() - max by (vault_cluster) (
-            max_over_time(sealwatch_audit_log_event_timestamp_seconds{event="policy"}[15m]) > 0
-          )) / 60 < 15 # threshold auditEventMinutes: How long an event of the audit log alerts.
+          max by (vault_cluster) (cluster_event:sealwatch_audit_log_event_age_seconds:recent{event="policy"})
         for: 0m
         labels:
           severity: info
@@ -57,16 +53,12 @@ groups:
           summary: A policy of {{ $labels.vault_cluster }} was written or deleted.
           description: >-
             The change applies at once to every token that has the policy.
-            Next: run `sealwatch changes {{ $labels.vault_cluster }}` or `/vault changes {{ $labels.vault_cluster }}`,
-            which names the caller.
-            Compare `vault policy read NAME` with what was reviewed.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultPolicyChanged"
+            `sealwatch changes {{ $labels.vault_cluster }}` names the caller.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultPolicyChanged"
 
       - alert: VaultAuthMethodChanged
         expr: |
-          (time() - max by (vault_cluster) (
-            max_over_time(sealwatch_audit_log_event_timestamp_seconds{event="auth-method"}[15m]) > 0
-          )) / 60 < 15 # threshold auditEventMinutes: How long an event of the audit log alerts.
+          max by (vault_cluster) (cluster_event:sealwatch_audit_log_event_age_seconds:recent{event="auth-method"})
         for: 0m
         labels:
           severity: warning
@@ -74,18 +66,14 @@ groups:
         annotations:
           summary: An auth method of {{ $labels.vault_cluster }} was enabled, changed or disabled.
           description: >-
-            A new one is a new way in; disabling one revokes all its tokens.
-            Next: run `sealwatch changes {{ $labels.vault_cluster }}` or `/vault changes {{ $labels.vault_cluster }}`,
-            which names the caller.
-            Compare `vault auth list -detailed` with what was planned.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultAuthMethodChanged"
+            A new auth method is a new way in, and disabling one revokes all its tokens.
+            `sealwatch changes {{ $labels.vault_cluster }}` names the caller.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultAuthMethodChanged"
 
       - alert: VaultAuditDeviceChanged
         # A page, because the other rules may be blind from then on.
         expr: |
-          (time() - max by (vault_cluster) (
-            max_over_time(sealwatch_audit_log_event_timestamp_seconds{event="audit-device"}[15m]) > 0
-          )) / 60 < 15 # threshold auditEventMinutes: How long an event of the audit log alerts.
+          max by (vault_cluster) (cluster_event:sealwatch_audit_log_event_age_seconds:recent{event="audit-device"})
         for: 0m
         labels:
           severity: critical
@@ -93,18 +81,14 @@ groups:
         annotations:
           summary: An audit device of {{ $labels.vault_cluster }} was enabled or disabled.
           description: >-
-            Disabling one hides what follows; a new one can copy secrets out.
-            Next: run `sealwatch changes {{ $labels.vault_cluster }}` or `/vault changes {{ $labels.vault_cluster }}`,
-            which names the caller.
-            Compare `vault audit list -detailed` with what was planned.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultAuditDeviceChanged"
+            Disabling a device hides what follows, and a new device can copy secrets out.
+            `sealwatch changes {{ $labels.vault_cluster }}` names the caller.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultAuditDeviceChanged"
 
       - alert: VaultSensitivePathUsed
         # Not a page, because anyone with a token can cause a denied request.
         expr: |
-          (time() - max by (vault_cluster) (
-            max_over_time(sealwatch_audit_log_event_timestamp_seconds{event="sensitive-path"}[15m]) > 0
-          )) / 60 < 15 # threshold auditEventMinutes: How long an event of the audit log alerts.
+          max by (vault_cluster) (cluster_event:sealwatch_audit_log_event_age_seconds:recent{event="sensitive-path"})
         for: 0m
         labels:
           severity: warning
@@ -112,18 +96,14 @@ groups:
         annotations:
           summary: A sensitive path of {{ $labels.vault_cluster }} was requested.
           description: >-
-            The path is listed in auditLog.sensitivePaths. Requests that a policy denies count too.
-            Next: run `sealwatch changes {{ $labels.vault_cluster }}` or `/vault changes {{ $labels.vault_cluster }}`,
-            which names the caller.
-            If the use was allowed but not planned, revoke the token and rotate the secret.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultSensitivePathUsed"
+            The path is listed in auditLog.sensitivePaths, and denied requests count too.
+            `sealwatch changes {{ $labels.vault_cluster }}` names the caller.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultSensitivePathUsed"
 
       - alert: VaultUnusualReads
         # Its limits are auditLog.unusualReads in the configuration.
         expr: |
-          (time() - max by (vault_cluster) (
-            max_over_time(sealwatch_audit_log_event_timestamp_seconds{event="unusual-reads"}[15m]) > 0
-          )) / 60 < 15 # threshold auditEventMinutes: How long an event of the audit log alerts.
+          max by (vault_cluster) (cluster_event:sealwatch_audit_log_event_age_seconds:recent{event="unusual-reads"})
         for: 0m
         labels:
           severity: warning
@@ -132,10 +112,8 @@ groups:
           summary: A caller reads far more secrets of {{ $labels.vault_cluster }} than usual.
           description: >-
             It may be a new job, a loop without a cache, or a stolen token.
-            Next: run `sealwatch changes {{ $labels.vault_cluster }}` or `/vault changes {{ $labels.vault_cluster }}`,
-            which names the caller.
-            If its owner cannot explain the reads, revoke its tokens and rotate what it read.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultUnusualReads"
+            `sealwatch changes {{ $labels.vault_cluster }}` names the caller.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultUnusualReads"
 
       - alert: VaultDenialsBurst
         expr: |
@@ -146,13 +124,11 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: "{{ $labels.vault_cluster }} has refused many requests with permission denied."
+          summary: "{{ $labels.vault_cluster }} has denied {{ $value | humanize }} requests in five minutes."
           description: >-
-            Refused requests in five minutes: {{ $value }}.
-            Next: run `sealwatch changes {{ $labels.vault_cluster }}` or `/vault changes {{ $labels.vault_cluster }}`,
-            which names the caller or its address.
-            One path again and again is an application that lost its token or a right; many paths are a search.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultDenialsBurst"
+            An application may have lost its token or a right, or somebody is searching.
+            `sealwatch changes {{ $labels.vault_cluster }}` names the caller.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultDenialsBurst"
 
       - alert: SealwatchAuditLogIncomplete
         # One replica that reads a log is enough, but a pushed record that one drops reaches no other. A node or a
@@ -175,8 +151,6 @@ groups:
         annotations:
           summary: sealwatch misses part of the audit log of {{ $labels.vault_cluster }}.
           description: >-
-            A log is unreadable, has stopped arriving, is behind or loses records. Failing callers and events such as
-            the use of a root token may go unnoticed.
-            Next: run `sealwatch doctor`, which checks each node's log. If sealwatch cannot keep up, give it more CPU or
-            filter the log at the shipper.
+            Failing callers and events such as the use of a root token may go unnoticed. `sealwatch doctor` checks each
+            node's log.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"

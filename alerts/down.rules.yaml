@@ -29,11 +29,7 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            Prometheus gets nothing from sealwatch about {{ or $labels.vault_cluster "any cluster" }}: an outage of
-            Vault would raise no alert now.
+            Prometheus gets nothing from sealwatch about {{ or $labels.vault_cluster "any cluster" }}.
           description: >-
-            This says nothing about Vault itself, and alerts that just resolved may still be true.
-            Next: Prometheus' page of targets says why the scrape{{ with $labels.job }} of the job {{ . }}{{ end }}
-            fails, or lacks the target. Start sealwatch, or read its log; `sealwatch config check` finds what keeps it
-            from starting. Meanwhile `sealwatch status` in a terminal shows the clusters.
+            An outage of Vault would raise no alert now, and alerts that have just resolved may still be true.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"

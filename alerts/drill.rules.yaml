@@ -22,8 +22,5 @@ groups:
         annotations:
           summary: >-
             The runbook {{ $labels.runbook_id }} is due for a drill.
-          description: >-
-            Its last drill was {{ $value | humanizeDuration }} ago.
-            Next: reproduce its incident on a test cluster, and run `sealwatch run {{ $labels.runbook_id }} cluster=NAME
-            --drill`. A drill makes real calls, and counts when it ends as resolved.
+          description: Its last drill was {{ $value | humanizeDuration }} ago.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"

@@ -22,13 +22,10 @@ groups:
           runbook: lost-peer
         annotations:
           summary: >-
-            {{ $labels.vault_node }} of {{ $labels.vault_cluster }} does not keep up with the leader's writes, so it
-            cannot take over at once.
-          description: >-
-            It is {{ $value | printf "%.0f" }} entries of raft's log behind.
-            Next: look at the disk and the processor of {{ $labels.vault_node }}, and at the network between it and the
-            leader. Do not restart another node until it has caught up, and do not remove it.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster | urlquery }}&node={{ $labels.vault_node | urlquery }}"
+            {{ $labels.vault_node }} of {{ $labels.vault_cluster }} is {{ $value | humanize }} raft entries behind the
+            leader.
+          description: It cannot take over until it has caught up.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/lost-peer?cluster={{ $labels.vault_cluster }}&node={{ $labels.vault_node | urlquery }}"
 
       - alert: VaultNonVoterStuck
         # Autopilot gives a new member its vote once it has been healthy for 10 s; the rest of the time is for copying a
@@ -46,11 +43,7 @@ groups:
           runbook: diagnose
         annotations:
           summary: >-
-            {{ or $labels.vault_node $labels.raft_node_id }} has joined {{ $labels.vault_cluster }} and gets no vote, so
-            it cannot stand in for a lost node.
+            {{ or $labels.vault_node $labels.raft_node_id }} has joined {{ $labels.vault_cluster }}, but gets no vote.
           description: >-
-            Raft lists it as {{ $labels.raft_node_id }}. Autopilot gives a vote only to a member that stays healthy.
-            Next: run `vault operator raft autopilot state`. If the member is unhealthy, see that it is unsealed, that
-            it and the leader reach each other's cluster port (8201), and that its index grows. If it is healthy, look
-            at `server_stabilization_time` in `vault operator raft autopilot get-config`.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultNonVoterStuck"
+            It cannot stand in for a lost node. `vault operator raft autopilot state` shows whether it is healthy.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultNonVoterStuck"

@@ -14,10 +14,6 @@ groups:
           severity: warning
           runbook: rotate-keyring
         annotations:
-          summary: >-
-            The key that encrypts the storage of {{ $labels.vault_cluster }} is due to be rotated.
-          description: >-
-            It is {{ $value | humanizeDuration }} old. Nothing fails because of that.
-            Next: run `vault operator rotate`, or `bao operator rotate`. It needs no key shares and no restart, and old
-            data stays readable. With an `interval` in sys/rotate/config the server does it by itself from then on.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/rotate-keyring?cluster={{ $labels.vault_cluster | urlquery }}"
+          summary: The encryption key of {{ $labels.vault_cluster }} is due for rotation.
+          description: The key is {{ $value | humanizeDuration }} old. Nothing fails because of that.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/rotate-keyring?cluster={{ $labels.vault_cluster }}"

@@ -22,11 +22,8 @@ groups:
         annotations:
           summary: >-
             {{ $labels.vault_cluster }} answers requests slowly.
-          description: >-
-            A request to the active node of {{ $labels.vault_cluster }} takes {{ $value | humanizeDuration }} on
-            average; a healthy one takes a few milliseconds. Next: start the runbook, which measures whether the time
-            goes to audit, disk, network, leases or one client. Do not restart any node: that only moves the load.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/high-latency?cluster={{ $labels.vault_cluster | urlquery }}"
+          description: A request takes {{ $value | humanizeDuration }} on average.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/high-latency?cluster={{ $labels.vault_cluster }}"
 
       - alert: VaultRaftCommitsSlow
         # Often published: a 99th percentile of 25 ms warns and 100 ms is critical. Healthy network disks across zones
@@ -45,10 +42,8 @@ groups:
           summary: >-
             {{ $labels.vault_cluster }} stores its writes slowly.
           description: >-
-            A raft commit of {{ $labels.vault_cluster }} takes {{ $value | humanizeDuration }} on average, and every
-            write and login waits for at least one. Next: start the runbook, which compares the leader's disk, the
-            followers' disks and the network. On cloud disks, look for used-up IOPS or burst credits.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/high-latency?cluster={{ $labels.vault_cluster | urlquery }}"
+            A raft commit takes {{ $value | humanizeDuration }} on average, and every write and login waits for one.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/high-latency?cluster={{ $labels.vault_cluster }}"
 
       - alert: VaultAuditSlow
         # Often published: a 99th percentile of 50 ms warns, for the entries of responses. This takes 50 ms as the mean
@@ -67,8 +62,5 @@ groups:
         annotations:
           summary: >-
             An audit device slows down every request to {{ $labels.vault_cluster }}.
-          description: >-
-            The active node of {{ $labels.vault_cluster }} takes {{ $value | humanizeDuration }} on average to write an
-            audit entry, and each request waits for two. Next: start the runbook, which names the slowest device. Then
-            look at its disk, or at what reads its socket.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/high-latency?cluster={{ $labels.vault_cluster | urlquery }}"
+          description: An audit entry takes {{ $value | humanizeDuration }} on average, and each request waits for two.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/high-latency?cluster={{ $labels.vault_cluster }}"

@@ -14,15 +14,10 @@ groups:
           severity: warning
           runbook: diagnose
         annotations:
-          summary: >-
-            The licence of {{ $labels.vault_cluster }}
-            {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}.
+          summary: The licence of {{ $labels.vault_cluster }} expires soon or has expired.
           description: >-
-            With an expired licence the nodes keep running, but a version that was released after the expiry does not start.
-            When the licence terminates, which may be a day later, no version does.
-            Next: get a new licence from the vendor, put it where `license_path` or VAULT_LICENSE_PATH points on every
-            node, and run `vault write -f sys/config/reload/license` at each. `vault license get` shows the one in use.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultLicenseEndsSoon"
+            The time left is {{ $value | humanizeDuration }}. After that, newer versions of Vault do not start.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultLicenseEndsSoon"
 
       - alert: VaultLicenseTerminates
         # Three days reach over a weekend. The second part needs no token; its value is 0, for no time left.
@@ -36,13 +31,7 @@ groups:
           severity: critical
           runbook: diagnose
         annotations:
-          summary: >-
-            The licence of {{ $labels.vault_cluster }}
-            {{ if gt $value 0.0 }}terminates in {{ $value | humanizeDuration }}{{ else }}has terminated{{ end }}:
-            from then on, a node that restarts does not come back.
+          summary: The licence of {{ $labels.vault_cluster }} terminates soon or has terminated.
           description: >-
-            With a terminated licence, unsealed nodes keep running, but none starts or unseals. Do not restart or drain any node of
-            {{ $labels.vault_cluster }} before it has the new one.
-            Next: get a new licence from the vendor, put it where `license_path` or VAULT_LICENSE_PATH points on every
-            node, and run `vault write -f sys/config/reload/license` at each. `vault license get` shows the one in use.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultLicenseTerminates"
+            The time left is {{ $value | humanizeDuration }}. After that, a node that restarts does not come back.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultLicenseTerminates"

@@ -19,20 +19,12 @@ groups:
           or
           max by (prefix, part) (
             label_join(sealwatch_prefix_misconfigured, "part", " of ", "prefix", "vault_cluster")
-              unless on (vault_cluster) count by (vault_cluster) (
-                max by (vault_cluster, collector) (sealwatch_collector_success{collector!~"node|backup|kms-key|kms|leases|quotas|requests|tokens"}) == 0
-              ) > 1
+              unless on (vault_cluster) ALERTS{alertname="SealwatchCollectorFailing", collector=""}
           )
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "sealwatch cannot use {{ $labels.part }} as it is written"
-          description: >-
-            {{ if $labels.prefix -}}
-            This prefix of clients.secrets is mistyped, empty, too large or denied, so its overdue secrets may go unnoticed.
-            Next: run `sealwatch expiry`, which gives the reason and the fix.
-            {{- else -}}
-            sealwatch does without {{ $labels.part }}, or uses it as it last was good. A cluster that is left out is not watched: no other alert fires for it.
-            Next: `sealwatch doctor` names file, line and column, and so do sealwatch's log and its web UI. Correct that line of the configuration or of the file in runbooks.directory. A corrected runbook or cluster is taken with `POST /-/reload`, other parts at the next start.{{ end }}
+          summary: sealwatch cannot use {{ $labels.part }} as it is written.
+          description: It does without that part, or uses its last valid version. `sealwatch doctor` names the mistake.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"

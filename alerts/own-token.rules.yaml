@@ -28,8 +28,6 @@ groups:
           summary: >-
             The token with which sealwatch reads {{ $labels.vault_cluster }} expires soon, and nothing renews it.
           description: >-
-            Left when it was last looked up: {{ $value | humanizeDuration }}. Without it sealwatch still sees sealed
-            nodes and a missing leader, but not raft, leases or audit, and their alerts cannot fire.
-            Next: renew the token, or put a new one where clusters[].token points; a file is read again at each call. To
-            fix this for good, let sealwatch log in by itself (clusters[].auth).
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/exporter-token?cluster={{ $labels.vault_cluster | urlquery }}"
+            It had {{ $value | humanizeDuration }} left when it was last looked up. Without it, the alerts about raft,
+            leases and auditing cannot fire.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/exporter-token?cluster={{ $labels.vault_cluster }}"

@@ -13,8 +13,6 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "sealwatch works without its part {{ $labels.part }}"
-          description: >-
-            The part {{ $labels.part }} of sealwatch does not work.{{ if eq $labels.part "store" }} No run can be started or carried on, and Alertmanager keeps the alerts that it cannot deliver.{{ end }}{{ if eq $labels.part "slack" }} Nothing of what happens is shown in Slack; the terminal and the web UI work.{{ end }}
-            Next: open /-/ready of sealwatch, which says why. It is tried again by itself: when the cause is gone, nothing has to be restarted.
+          summary: sealwatch works without its part {{ $labels.part }}.
+          description: Metrics are still served, but cards or runs may not work. sealwatch's page /-/ready says why.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"

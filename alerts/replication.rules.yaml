@@ -21,18 +21,9 @@ groups:
           severity: warning
           runbook: replication-dr
         annotations:
-          summary: >-
-            {{ $labels.vault_cluster }}
-            {{ if gt $value 0.0 }}does not reach {{ $value }} of its {{ $labels.replication }} secondaries
-            {{- else }}gets nothing from its {{ $labels.replication }} primary{{ end }}: a failover now loses what was
-            written since.
-          description: >-
-            {{ if gt $value 0.0 }}A secondary that was given an activation token counts until it is revoked, even if it
-            never joined.{{ else }}This secondary is not connected, or has stopped replicating.{{ end }}
-            Next: run `vault read sys/replication/{{ $labels.replication }}/status` on both sides. See that the other
-            side has an active node, and that its cluster port (8201) can be reached without a proxy that terminates TLS.
-            Revoke a secondary that is gone for good. Do not promote a secondary while its primary is up.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/replication-dr?cluster={{ $labels.vault_cluster | urlquery }}&replication={{ $labels.replication | urlquery }}"
+          summary: The {{ $labels.replication }} replication of {{ $labels.vault_cluster }} is interrupted.
+          description: A primary and a secondary are not connected, so a failover now loses what was written since.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/replication-dr?cluster={{ $labels.vault_cluster }}&replication={{ $labels.replication | urlquery }}"
 
       - alert: VaultReplicationLagging
         # Not the often published difference of two WAL indexes: no series says which primary a secondary follows. A
@@ -48,13 +39,6 @@ groups:
           severity: warning
           runbook: replication-dr
         annotations:
-          summary: >-
-            {{ $labels.vault_cluster }} does not catch up with its {{ $labels.replication }} primary: a failover now
-            loses recent writes.
-          description: >-
-            It does not follow the primary's writes as they happen. The first copy of a large cluster can take this
-            long.
-            Next: run `vault read sys/replication/{{ $labels.replication }}/status` on {{ $labels.vault_cluster }} a few
-            times. If its state keeps changing between merkle-diff and merkle-sync, look for errors of replication in
-            its log, and at the write load and `logshipper_buffer_length` of the primary.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/replication-dr?cluster={{ $labels.vault_cluster | urlquery }}&replication={{ $labels.replication | urlquery }}"
+          summary: "{{ $labels.vault_cluster }} does not catch up with its {{ $labels.replication }} primary."
+          description: A failover now loses recent writes. The first copy of a large cluster can take this long.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/replication-dr?cluster={{ $labels.vault_cluster }}&replication={{ $labels.replication | urlquery }}"

@@ -22,10 +22,7 @@ groups:
             A run of {{ $labels.runbook_id }} on {{ $labels.vault_cluster }} waits for an approval or a decision that
             has not come.
           description: >-
-            {{ with printf "sealwatch_cluster_lock_held_since_timestamp_seconds{vault_cluster=%q}" $labels.vault_cluster
-            | query }}A run holds the cluster's lock, and other runs that need it must wait. {{ end -}}
-            Next: open the run from sealwatch's web UI or from its card in Slack. Approve or answer it, retry a gate
-            that has expired, or abort the run if it is no longer needed.
+            The run may hold the cluster's lock, so that other runs must wait. sealwatch's web UI lists the open runs.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"
 
       - alert: SealwatchRunUnknown
@@ -43,8 +40,6 @@ groups:
           summary: >-
             sealwatch began a change on {{ $labels.vault_cluster }} and cannot tell whether it took effect.
           description: >-
-            The run waits for an approver, and keeps the cluster's lock if it has it.
-            Next: open the run from sealwatch's web UI or from its card in Slack; it names the call and what is known.
-            Look at the cluster itself, and then mark the call as done or retry it. Do not repeat it by hand before
-            that.
+            The cluster may be half changed, and the run waits for an approver. The run's page names the call and what
+            is known.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"

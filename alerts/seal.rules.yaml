@@ -2,10 +2,12 @@
 #
 # In every file of this folder:
 # - `max by (vault_cluster, ...)` makes one series of several sealwatch replicas, and keeps an alert alive while their pods change.
-# - After `{{/* says */}}` and `{{/* helps */}}`, `npm run generate` writes the rest of the line: the text of the alert's problems
-#   (docs/reference/problems.md). The line below it is shown when the diagnosis names none of them, as without the collector `problems`.
-# - Such a rule reads the same facts as its problems, from metrics of their own, so that it also fires without that collector. Where
-#   the diagnosis knows more, the rule yields to it.
+# - The annotations state the symptom and the impact. The cause and the next step depend on the whole cluster, so they are on
+#   the alert's card, behind its link and in `sealwatch status`.
+# - A rule reads the same facts as its problems (docs/reference/problems.md) from metrics of their own, so that it also fires
+#   without the collector `problems`. Where the diagnosis knows more, the rule yields to it.
+# - A recording rule stands above its alerts, in their group. So they get its result of the same evaluation, and each file
+#   works alone.
 # - severity: critical wakes somebody, warning is for working hours.
 # - No page fires for more than an hour on stale data. A ticket then says what is still known: VaultNodeUnreachable
 #   or VaultProblemUnconfirmed.
@@ -43,12 +45,7 @@ groups:
           runbook: sealed-node
         annotations:
           summary: >-
-            {{/* says */}}{{ $all := printf "sealwatch_problem{vault_cluster=%q,vault_node=%q,problem=~'sealed-node'}" $labels.vault_cluster $labels.vault_node | query }}{{ with printf "sealwatch_operation_start_timestamp_seconds{vault_cluster=%[1]q,operation='upgrade'}" $labels.vault_cluster | query }}Upgrade in progress ({{ . | first | label "run" }}). {{ end }}{{ $seals := printf "sealwatch_operation_start_timestamp_seconds{vault_cluster=%[1]q,operation=~'seal|reopen',vault_node=''} or sealwatch_operation_start_timestamp_seconds{vault_cluster=%[1]q,operation=~'seal|reopen',vault_node=%[2]q}" $labels.vault_cluster $labels.vault_node | query }}{{ if $seals }}{{ $seal := first $seals }}{{ or $seal.Labels.vault_node $labels.vault_cluster }} was sealed on purpose{{ if eq $seal.Labels.operation "reopen" }}, and {{ $seal.Labels.run }} is reopening it.{{ else }} at {{ $seal.Value | humanizeTimestamp | reReplaceAll ":[0-9.]+ [+]0000" "" }} ({{ $seal.Labels.run }}). Do not unseal.{{ end }}{{ else if $all }}{{ $found := first $all }}{{ if eq $found.Labels.problem "sealed-node" }}{{ $found.Labels.vault_node }} of {{ $labels.vault_cluster }} is sealed: it serves no request and cannot take over.{{ end }}{{ else -}}
-            {{ $labels.vault_node }} of {{ $labels.vault_cluster }} is sealed{{ end }}
-          description: >-
-            {{ $labels.vault_node }} runs but serves no requests: it is sealed.
-            Seal: {{ with printf "sealwatch_node_seal_info{vault_cluster=%q,vault_node=%q}" $labels.vault_cluster $labels.vault_node | query }}{{ . | first | label "seal_type" }}{{ else }}unknown, it does not answer now{{ end }}.
-            Key shares given: {{ with printf "sealwatch_node_seal_progress{vault_cluster=%q,vault_node=%q}" $labels.vault_cluster $labels.vault_node | query }}{{ . | first | value }}{{ else }}unknown{{ end }} of {{ with printf "sealwatch_node_seal_threshold{vault_cluster=%q,vault_node=%q}" $labels.vault_cluster $labels.vault_node | query }}{{ . | first | value }}{{ else }}unknown{{ end }}.
-            Next: {{/* helps */}}{{ $all := printf "sealwatch_problem{vault_cluster=%q,vault_node=%q,problem=~'sealed-node'}" $labels.vault_cluster $labels.vault_node | query }}{{ range printf "max by (vault_node) (sealwatch_problem{vault_cluster=%q,problem='outdated-version'})" $labels.vault_cluster | query }}Install the newer version on {{ .Labels.vault_node }} before you start or unseal it. {{ end }}{{ range printf "max by (vault_node) (sealwatch_problem{vault_cluster=%q,problem='outdated-seal'})" $labels.vault_cluster | query }}Configure the new seal on {{ .Labels.vault_node }} before you start or unseal it. {{ end }}{{ if not $labels.vault_node }}{{ range printf "max by (vault_node) (sealwatch_operation_start_timestamp_seconds{vault_cluster=%[1]q,operation=~'seal|reopen',vault_node!=''})" $labels.vault_cluster | query }}Do not unseal {{ .Labels.vault_node }}: it was sealed on purpose. For the other nodes: {{ end }}{{ end }}{{ $seals := printf "sealwatch_operation_start_timestamp_seconds{vault_cluster=%[1]q,operation=~'seal|reopen',vault_node=''} or sealwatch_operation_start_timestamp_seconds{vault_cluster=%[1]q,operation=~'seal|reopen',vault_node=%[2]q}" $labels.vault_cluster $labels.vault_node | query }}{{ if $seals }}{{ $seal := first $seals }}{{ if eq $seal.Labels.operation "reopen" }}Unseal only when {{ $seal.Labels.run }} asks for it.{{ else }}Do not unseal. Do not start or restart a node with auto-unseal. When the incident is over, lift the seal with reopen-after-seal.{{ end }}{{ else if $all }}{{ $found := first $all }}{{ if eq $found.Labels.problem "sealed-node" }}{{ if printf `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='sealed-node'}` $found.Labels.vault_cluster $found.Labels.vault_node | query }}Start the runbook before you restart anything. The usual next step is not safe now: `sealwatch status` says why.{{ else }}Start the runbook before you restart anything. Unseal it. With key shares, their holders enter them at {{ $found.Labels.vault_node }}. With auto-unseal the cause is usually the KMS, unless its seal is being migrated.{{ end }}{{ end }}{{ else -}}
-            open the runbook before you restart anything. With auto-unseal the cause is usually the KMS, and a restart then seals a working node too; with shamir, holders of key shares are needed.{{ end }}
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/sealed-node?cluster={{ $labels.vault_cluster | urlquery }}&node={{ $labels.vault_node | urlquery }}"
+            {{ $labels.vault_node }} of {{ $labels.vault_cluster }} is sealed: it serves no request and cannot take
+            over.
+          description: The node may have been sealed on purpose. `sealwatch status` says whether to unseal it.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/sealed-node?cluster={{ $labels.vault_cluster }}&node={{ $labels.vault_node | urlquery }}"

@@ -18,7 +18,5 @@ groups:
         annotations:
           summary: >-
             Secrets in {{ $labels.prefix }} ({{ $labels.vault_cluster }}) are overdue for rotation.
-          description: >-
-            They still work.
-            Next: list them with `sealwatch expiry {{ $labels.vault_cluster }}`, and have their owners rotate them.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultSecretsOverdue"
+          description: They still work. `sealwatch expiry {{ $labels.vault_cluster }}` lists them.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultSecretsOverdue"

@@ -15,10 +15,7 @@ groups:
           summary: >-
             sealwatch has no connection to Slack: its buttons and commands do nothing there.
           description: >-
-            Gates cannot be approved in Slack, and cards may be missing. Runs go on, and the terminal and the web UI
-            work.
-            Next: open /-/ready of sealwatch, which says why, or run sealwatch slack check. It connects again by itself,
-            also with a token that was replaced in its file.
+            Gates cannot be approved in Slack, but the terminal and the web UI work. `sealwatch slack check` says why.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"
 
       - alert: SealwatchSlackBehind
@@ -32,10 +29,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: >-
-            sealwatch cannot bring its messages in Slack up to date
+          summary: sealwatch cannot bring its messages in Slack up to date.
           description: >-
-            Messages wait for Slack: alerts get no card, and approvers are not asked. Nothing is lost, and the terminal
-            and the web UI work.
-            Next: type `/vault status`, which names a channel or a token that Slack refuses, or run sealwatch slack check.
+            Alerts get no card, and approvers are not asked. `sealwatch slack check` names a channel or a token that
+            Slack refuses.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/"

@@ -19,10 +19,8 @@ groups:
           runbook: diagnose
         annotations:
           summary: >-
-            {{ $labels.vault_cluster }} had the critical problem {{ $labels.problem }}, and sealwatch can no longer tell
-            whether it is over.
+            sealwatch can no longer tell whether the critical problem {{ $labels.problem }} of
+            {{ $labels.vault_cluster }} is over.
           description: >-
-            Its alert has resolved, but that does not mean that it was fixed.
-            Next: run `sealwatch doctor`, which says what sealwatch cannot read and why. Usually its token has expired, or
-            the cluster has no leader.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultProblemUnconfirmed"
+            Its alert has resolved, but it may not be fixed. `sealwatch doctor` says what sealwatch cannot read.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultProblemUnconfirmed"

@@ -10,7 +10,7 @@ verify: >-
   The alert's problem and all critical ones are gone; without either, all problems are. A problem that cannot be checked
   does not count as gone. For an alert that sealwatch does not check, you confirm that it has resolved.
 byHand:
-  - say: "Read the alert's description: it names the first step."
+  - say: Read the alert's summary and description.
   - say: Run `sealwatch status <cluster>`, and begin with the first problem.
   - say: "Ask each node yourself: `vault status -address=NODE_ADDRESS`"
 escalate: If the advice does not help, or needs a permission that you lack, page the owner of the cluster.
@@ -69,12 +69,12 @@ steps:
         - when: result.forbidden != ""
           warning: "*Do not do this now:* ${result.forbidden}"
   - id: follow
-    title: Do what the alert says
-    summary: "If sealwatch cannot check the alert: do what the alert's description says."
+    title: Fix what the alert reports
+    summary: "If sealwatch cannot check the alert: fix what the alert reports."
     when: unconfirmed
     manual:
       - >
-        Do what the description of `${inputs.alert}` says after "Next:", on its card or in Alertmanager. sealwatch
+        Fix what `${inputs.alert}` reports. Its description is on its card and in Alertmanager. sealwatch
         cannot confirm or rule out this alert.
       - when: found.count > 0 && found.critical == 0
         say: |

@@ -22,7 +22,7 @@ import { runbookTestJsonSchema } from "../src/runbook-test/test-file.ts";
 import { loadWithShipped } from "../src/app/load-settings.ts";
 import { SNAPSHOT_POLICY } from "../src/vault/endpoints/raft.ts";
 import { withInhibitions } from "./alerts/inhibitions.ts";
-import { problemAlerts, withProblemTexts } from "./alerts/problem-alerts.ts";
+import { problemAlerts } from "./alerts/problem-alerts.ts";
 import { chartFiles } from "./chart/chart-files.ts";
 import { dashboardFiles } from "./dashboards/index.ts";
 import { actionsPage } from "./docs/actions-page.ts";
@@ -110,7 +110,7 @@ function mintingFiles(): readonly (readonly [string, string])[] {
 }
 
 /**
- * Returns the new content of every rule file. Hand-written rules get their sentences and thresholds from the problems.
+ * Returns the new content of every rule file. Hand-written rules get their thresholds from the problems.
  */
 async function updatedRuleFiles(
   problems: readonly Problem[],
@@ -119,7 +119,7 @@ async function updatedRuleFiles(
   const generated = { name: "problems.rules.yaml", text: problemAlerts(problems, takesNode) };
   const handWritten = (await shippedRuleFiles())
     .filter(({ name }) => name !== generated.name)
-    .map(({ name, text }) => ({ name, text: withThresholds(withProblemTexts(text, problems)) }));
+    .map(({ name, text }) => ({ name, text: withThresholds(text) }));
   return [...handWritten, generated].sort((left, right) => (left.name < right.name ? -1 : 1));
 }
 

@@ -31,10 +31,9 @@ groups:
         annotations:
           summary: A root token was used on {{ $labels.vault_cluster }}.
           description: >-
-            Requests with a root token, which no policy limits: {{ $value }}.
-            Next: find them in the audit log by "policies":["root"], and read request.remote_address and request.path.
-            If the work was not planned, revoke the token and treat it as an intrusion.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultRootTokenUsed"
+            No policy limits a root token, so an unplanned use may be an intrusion. The audit records have
+            "policies":["root"].
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultRootTokenUsed"
 
       - alert: VaultSealCalled
         # A seal has no response record, and one that is refused for a valid token is logged like one that works. So
@@ -53,10 +52,9 @@ groups:
         annotations:
           summary: A caller asked {{ $labels.vault_cluster }} to seal a node.
           description: >-
-            Calls of sys/seal: {{ $value }}. The audit log does not say whether they were allowed.
-            Next: find them in the audit log by "path":"sys/seal", and ask the caller (auth.display_name) why before
-            you unseal: a seal may be the answer to an intrusion.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultSealCalled"
+            A seal may be the response to an intrusion, and the audit log does not say whether the call was allowed. The
+            audit records have "path":"sys/seal".
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultSealCalled"
 
       - alert: VaultPolicyChanged
         # Only the response says whether the change was made: a refusal is in `error`, or only in its data. Info,
@@ -78,10 +76,9 @@ groups:
         annotations:
           summary: A policy of {{ $labels.vault_cluster }} was written or deleted.
           description: >-
-            Changes of policies: {{ $value }}. They apply at once to every token that has the policy.
-            Next: find them in the audit log by "path":"sys/polic, and compare `vault policy read NAME` with what was
-            reviewed.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultPolicyChanged"
+            The change applies at once to every token that has the policy. The paths of the audit records begin with
+            sys/polic.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultPolicyChanged"
 
       - alert: VaultAuthMethodChanged
         # Enabled, disabled, tuned or configured. Roles and users are left out: they change every day.
@@ -102,10 +99,9 @@ groups:
         annotations:
           summary: An auth method of {{ $labels.vault_cluster }} was enabled, changed or disabled.
           description: >-
-            Changes of auth methods: {{ $value }}. A new one is a new way in; disabling one revokes all its tokens.
-            Next: compare `vault auth list -detailed` with what was planned, and find the caller in the audit log by
-            the paths sys/auth/, sys/mounts/auth/ and auth/NAME/config.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultAuthMethodChanged"
+            A new auth method is a new way in, and disabling one revokes all its tokens. The audit records have the
+            paths sys/auth/, sys/mounts/auth/ or auth/NAME/config.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultAuthMethodChanged"
 
       - alert: VaultAuditDeviceChanged
         # The shipped device may be the one that changes: its log begins with the response that enabled it, and ends
@@ -127,10 +123,9 @@ groups:
         annotations:
           summary: An audit device of {{ $labels.vault_cluster }} was enabled or disabled.
           description: >-
-            Changes of audit devices: {{ $value }}. Disabling one hides what follows; a new one can copy secrets out.
-            Next: compare `vault audit list -detailed` with what was planned, and find the caller in the audit log by
-            "path":"sys/audit/.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultAuditDeviceChanged"
+            Disabling a device hides what follows, and a new device can copy secrets out. The paths of the audit records
+            begin with sys/audit/.
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultAuditDeviceChanged"
 
       - alert: VaultDenialsBurst
         # 10 in five minutes is often published, which one application with an expired token exceeds all day. Reads
@@ -151,8 +146,6 @@ groups:
         annotations:
           summary: "{{ $labels.vault_cluster }} has refused many requests with permission denied."
           description: >-
-            Refused requests: {{ $value }}.
-            Next: find them in the audit log by "permission denied", and group them by request.remote_address and
-            request.path. One path again and again is an application that lost its token or a right; many paths from
-            one caller are a search.
-          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=VaultDenialsBurst"
+            An application may have lost its token or a right, or somebody is searching. The audit records have the
+            error "permission denied".
+          runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultDenialsBurst"

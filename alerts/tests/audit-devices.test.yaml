@@ -14,13 +14,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, vault_cluster: prod, runbook: diagnose }
             exp_annotations:
-              summary: >-
-                prod has one audit device only: when that cannot write, every request is refused.
-              description: >-
-                Audit devices: 1. A second one keeps prod serving when the first fails. One that blocks still holds up
-                every request, so do not use a named pipe or a network disk. Next: add a file device on a local disk of its
-                own, whose path exists on every node. On HashiCorp's Vault: `vault audit enable -path=NAME file
-                file_path=PATH`. On OpenBao: the same `audit` block in the configuration of every node.
+              summary: "prod has too few audit devices: 1."
+              description: "With one device, every request is refused while that device cannot write. Without a device, nothing records who reads secrets."
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultAuditDevicesTooFew"
 
   - name: "fires: no device at all"
@@ -34,13 +29,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, vault_cluster: prod, runbook: diagnose }
             exp_annotations:
-              summary: >-
-                prod has no audit device: nothing records who reads its secrets.
-              description: >-
-                Audit devices: 0. A second one keeps prod serving when the first fails. One that blocks still holds up
-                every request, so do not use a named pipe or a network disk. Next: add a file device on a local disk of its
-                own, whose path exists on every node. On HashiCorp's Vault: `vault audit enable -path=NAME file
-                file_path=PATH`. On OpenBao: the same `audit` block in the configuration of every node.
+              summary: "prod has too few audit devices: 0."
+              description: "With one device, every request is refused while that device cannot write. Without a device, nothing records who reads secrets."
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultAuditDevicesTooFew"
 
   - name: "does not fire: two devices, of which one is replaced within half an hour"

@@ -16,9 +16,7 @@ tests:
           - exp_labels: { severity: critical, vault_cluster: prod, runbook: diagnose }
             exp_annotations:
               summary: A root token was used on prod.
-              description: >-
-                No policy limits a root token. Next: run `sealwatch changes prod` or `/vault changes prod`, which names
-                the caller. If the work was not planned, revoke the token and treat it as an intrusion.
+              description: "No policy limits a root token, so an unplanned use may be an intrusion. `sealwatch changes prod` names the caller."
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultRootTokenUsed"
       - { eval_time: 20m, alertname: VaultRootTokenUsed }
 

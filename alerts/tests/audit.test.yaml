@@ -15,11 +15,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, runbook: audit-device-failure, vault_cluster: prod }
             exp_annotations:
-              summary: "prod fails or delays audited requests"
-              description: >-
-                The active node of prod says that it is healthy, but a small audited read keeps hanging, failing or taking a second. So does every login, secret and renewal there.
-                The last read took 4s.
-                Next: look at the disk of the audit log and at the receiver of every audit socket or pipe. The runbook distinguishes a blocked device from a full disk. Do not restart any node: with a Shamir seal the node comes back sealed.
+              summary: "prod fails or delays audited requests."
+              description: "Logins, secrets and renewals hang or fail, although the active node reports that it is healthy."
               runbook_url: "https://sealwatch.example.org/runbooks/audit-device-failure?cluster=prod"
 
   - name: "fires: two replicas see the same, and it is one alert"

@@ -3,7 +3,7 @@ evaluation_interval: 150s
 
 # Time begins at 0, so an object "of time 0" that should be none is told from one that was just made only after two intervals.
 tests:
-  - name: "fires: the newest object is older than two intervals, with its age in the text"
+  - name: "fires: the newest object is older than two intervals"
     interval: 5m
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
@@ -20,11 +20,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: "nfs a" }
             exp_annotations:
-              summary: "prod has no recent backup from its backup job (nfs a)"
-              description: >-
-                Whatever was written since the last backup is lost if prod loses its storage.
-                The job's newest backup at nfs a: 2h 20m 0s old. Expected: one every 1h 0m 0s.
-                Next: look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).
+              summary: "prod has no recent backup from its backup job at nfs a."
+              description: "The job has missed two backups, or sealwatch cannot list the destination."
               runbook_url: "https://sealwatch.example.org/runbooks/stale-backup?cluster=prod&destination=nfs+a"
 
   - name: "fires: the job is overdue, although a one-off snapshot is recent"
@@ -44,7 +41,7 @@ tests:
         eval_time: 3h
         exp_samples: [{ labels: "{}", value: 1 }]
 
-  - name: "fires: no entry counts as a backup, and the text says how many there are"
+  - name: "fires: no entry counts as a backup"
     interval: 5m
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x100" }
@@ -62,15 +59,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: "prod has no recent backup from its backup job (nfs)"
-              description: >-
-                Whatever was written since the last backup is lost if prod loses its storage.
-                The job's newest backup at nfs: none, or the destination cannot be listed.
-                Entries there that do not count as backups: 3 (`sealwatch doctor` says why). Expected: one every 1h 0m 0s.
-                Next: look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).
+              summary: "prod has no recent backup from its backup job at nfs."
+              description: "The job has missed two backups, or sealwatch cannot list the destination."
               runbook_url: "/runbooks/stale-backup?cluster=prod&destination=nfs"
 
-  - name: "fires: there never was an object, and the text says so"
+  - name: "fires: there never was an object"
     interval: 5m
     input_series:
       - { series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="nfs"}', values: "3600x100" }
@@ -84,11 +77,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: "prod has no recent backup from its backup job (nfs)"
-              description: >-
-                Whatever was written since the last backup is lost if prod loses its storage.
-                The job's newest backup at nfs: none, or the destination cannot be listed. Expected: one every 1h 0m 0s.
-                Next: look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).
+              summary: "prod has no recent backup from its backup job at nfs."
+              description: "The job has missed two backups, or sealwatch cannot list the destination."
               runbook_url: "/runbooks/stale-backup?cluster=prod&destination=nfs"
 
   - name: "does not fire: a backup every interval, and one that was missed once"
@@ -136,11 +126,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: "prod has no recent backup from its backup job (nfs)"
-              description: >-
-                Whatever was written since the last backup is lost if prod loses its storage.
-                The job's newest backup at nfs: -364d 22h 0m 0s old (it is from the future: a clock is wrong). Expected: one every 1h 0m 0s.
-                Next: look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).
+              summary: "prod has no recent backup from its backup job at nfs."
+              description: "The job has missed two backups, or sealwatch cannot list the destination."
               runbook_url: "https://sealwatch.example.org/runbooks/stale-backup?cluster=prod&destination=nfs"
 
   - name: "does not fire: the clock of the destination is some minutes ahead"
@@ -251,7 +238,7 @@ tests:
         eval_time: 5h
         exp_samples: [{ labels: '{vault_cluster="lab",destination="nfs"}', value: 1 }]
 
-  - name: "fires: the only destination has no backup, and the text counts what is there instead"
+  - name: "fires: the only destination has no backup"
     interval: 5m
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
@@ -268,10 +255,7 @@ tests:
             exp_annotations:
               summary: >-
                 prod has no backup at nfs, nor anywhere else that sealwatch looks.
-              description: >-
-                If prod loses its storage now, there is nothing to restore. Files there that are unfinished or no
-                snapshot: 3. Entries there with another file extension or cluster id, folders and links: 2. Next: save a snapshot by hand
-                today, then repair the job. `sealwatch doctor` says why files do not count.
+              description: "If the cluster loses its storage now, there is nothing to restore."
               runbook_url: "https://sealwatch.example.org/runbooks/stale-backup?cluster=prod&destination=nfs"
 
   - name: "does not fire: backups are not missing while another destination has one"
@@ -313,10 +297,7 @@ tests:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: job }
             exp_annotations:
               summary: "prod has no backup at job, nor anywhere else that sealwatch looks."
-              description: >-
-                If prod loses its storage now, there is nothing to restore. job reports no success yet; sealwatch does
-                not see the files of earlier jobs. Its last attempt failed. Next: save a snapshot by hand today, then
-                repair the job. `sealwatch doctor` says why files do not count.
+              description: "If the cluster loses its storage now, there is nothing to restore."
               runbook_url: "/runbooks/stale-backup?cluster=prod&destination=job"
 
   - name: "does not fire: a reported success, which has no size or content, beside an empty directory"
@@ -384,7 +365,7 @@ tests:
       - expr: count_over_time(ALERTS{alertname=~"VaultBackupMissing",alertstate="firing"}[1h])
         eval_time: 1h
 
-  - name: "fires: the last reported success is old, and the text says that the job is suspended"
+  - name: "fires: the last reported success is old"
     interval: 5m
     input_series:
       - series: 'sealwatch_backup_interval_seconds{vault_cluster="prod",destination="job"}'
@@ -403,11 +384,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: job }
             exp_annotations:
-              summary: "prod has no recent backup from its backup job (job)"
-              description: >-
-                Whatever was written since the last backup is lost if prod loses its storage.
-                Last success reported by job: 2h 20m 0s old. Its job is suspended. Expected: one every 1h 0m 0s.
-                Next: look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).
+              summary: "prod has no recent backup from its backup job at job."
+              description: "The job has missed two backups, or sealwatch cannot list the destination."
               runbook_url: "/runbooks/stale-backup?cluster=prod&destination=job"
 
   - name: "fires: the last attempt failed, and no earlier success is known"
@@ -427,11 +405,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: stale-backup, vault_cluster: prod, destination: job }
             exp_annotations:
-              summary: "prod has no recent backup from its backup job (job)"
-              description: >-
-                Whatever was written since the last backup is lost if prod loses its storage.
-                Last success reported by job: none, or not known. Its last attempt failed. Expected: one every 1h 0m 0s.
-                Next: look at the job that makes the backups, then at whether sealwatch can list the destination (sealwatch_backup_listing_success).
+              summary: "prod has no recent backup from its backup job at job."
+              description: "The job has missed two backups, or sealwatch cannot list the destination."
               runbook_url: "/runbooks/stale-backup?cluster=prod&destination=job"
 
   - name: "fires: the newest backup has lost just over half its size"
@@ -447,13 +422,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: restore-drill, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: >-
-                The newest backup of prod at nfs is 51% smaller than the one before it.
-              description: >-
-                It has 48kiB. Either much was deleted or revoked, or the file is incomplete or of another cluster. The
-                alert resolves with the next backup, even if that is as small. Next: copy the backup before it to where
-                retention cannot delete it. Then see what the newest holds with `sealwatch snapshot inspect --from nfs`,
-                or restore it with the runbook.
+              summary: "The newest backup of prod at nfs is 51.02% smaller than the one before it."
+              description: "Either much was deleted, or the file is incomplete. Retention may soon delete the larger backup."
               runbook_url: "https://sealwatch.example.org/runbooks/restore-drill?cluster=prod&destination=nfs"
 
   - name: "does not fire: a backup of exactly half the size, one of ten times the size, and a first one"
@@ -485,12 +455,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: restore-drill, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: >-
-                sealwatch cannot tell whether the newest backup of prod at nfs is an intact snapshot.
-              description: >-
-                It counts as a backup without being verified. sealwatch may not or could not read it, and tries again by
-                itself. Next: `sealwatch snapshot inspect --from nfs` names the cause; it may be archived, or reading
-                needs a right (s3:GetObject). If this is intended, set `opaque: true` for the destination.
+              summary: "sealwatch cannot verify the newest backup of prod at nfs."
+              description: "It may not be an intact snapshot. `sealwatch doctor` says why it was not verified."
               runbook_url: "https://sealwatch.example.org/runbooks/restore-drill?cluster=prod&destination=nfs"
 
   - name: "fires: the newest backup is no gzipped tar"
@@ -507,15 +473,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: restore-drill, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: >-
-                sealwatch cannot tell whether the newest backup of prod at nfs is an intact snapshot.
-              description: >-
-                It counts as a backup without being verified. It does not look like a snapshot: it is corrupt, encrypted
-                or packed again. Next: `sealwatch snapshot inspect --from nfs` says what it is. If this is intended, set
-                `opaque: true` for the destination.
+              summary: "sealwatch cannot verify the newest backup of prod at nfs."
+              description: "It may not be an intact snapshot. `sealwatch doctor` says why it was not verified."
               runbook_url: "https://sealwatch.example.org/runbooks/restore-drill?cluster=prod&destination=nfs"
 
-  - name: "fires: the newest backup is larger than the budget, which the text names"
+  - name: "fires: the newest backup is larger than the budget"
     interval: 5m
     input_series:
       - series: 'sealwatch_backup_last_object_unverified{vault_cluster="prod",destination="nfs",reason="budget"}'
@@ -528,11 +490,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: restore-drill, vault_cluster: prod, destination: nfs }
             exp_annotations:
-              summary: "sealwatch cannot tell whether the newest backup of prod at nfs is an intact snapshot."
-              description: >-
-                It counts as a backup without being verified. Reading it would exceed the budget for today (10GB). Next:
-                verify it by hand with `sealwatch snapshot inspect --from nfs`. Then raise `verify.budget` of the
-                destination, or set `verify: false`.
+              summary: "sealwatch cannot verify the newest backup of prod at nfs."
+              description: "It may not be an intact snapshot. `sealwatch doctor` says why it was not verified."
               runbook_url: "/runbooks/restore-drill?cluster=prod&destination=nfs"
 
   - name: "does not fire: one of two replicas could look into the newest backup"
@@ -567,10 +526,7 @@ tests:
             exp_annotations:
               summary: >-
                 The backups of prod at s3 are 55m 0s behind those at another destination.
-              description: >-
-                A newer backup exists, but has not arrived at s3. If the other destination is lost with the cluster, so
-                is everything written in between. Next: look at the job that copies or uploads to s3, at its
-                credentials, and at the free space there.
+              description: "If the other destination is lost with the cluster, so is everything written in between."
               runbook_url: "https://sealwatch.example.org/runbooks/stale-backup?cluster=prod&destination=s3"
 
   - name: "does not fire: no copy is behind when backups and copies stopped together"
@@ -633,10 +589,7 @@ tests:
           - exp_labels: { severity: warning, runbook: diagnose, vault_cluster: prod, destination: nfs }
             exp_annotations:
               summary: "sealwatch fails to take snapshots of prod for nfs."
-              description: >-
-                Its last attempt failed, and no backup has landed there since. It tries again by itself. Next: read the
-                cause in sealwatch's log. The usual ones are a token that may not read snapshots, a destination that is
-                full or refuses to be written, and an unavailable KMS.
+              description: "The last attempt failed, and no backup has landed there since. sealwatch's log has the cause."
               runbook_url: "/runbooks/diagnose?cluster=prod&alert=VaultSnapshotFailing"
 
   - name: "does not fire: one replica failed to take a snapshot, and another took it later"
@@ -678,7 +631,7 @@ tests:
       - expr: count_over_time(ALERTS{alertname="VaultSnapshotFailing",alertstate="firing"}[1h])
         eval_time: 1h
 
-  - name: "fires: a restore drill failed, and the text says when the last one passed"
+  - name: "fires: a restore drill failed"
     interval: 5m
     input_series:
       - series: 'sealwatch_restore_drill_last_success{vault_cluster="prod",destination="nfs"}'
@@ -695,11 +648,7 @@ tests:
           - exp_labels: { severity: warning, runbook: restore-drill, vault_cluster: prod, destination: nfs }
             exp_annotations:
               summary: "The last restore drill of prod from nfs failed."
-              description: >-
-                Until a drill from there passes, do not count on restoring those backups. The last one that passed was
-                30m 0s ago. Next: `sealwatch doctor` and `/vault backup` say why it failed, and `sealwatch snapshot
-                inspect --from nfs` whether the snapshot is intact and which key it needs. Remove the cause, then drill
-                again.
+              description: "These backups may not be restorable. `sealwatch doctor` says why the drill failed."
               runbook_url: "/runbooks/restore-drill?cluster=prod&destination=nfs"
 
   - name: "absent series: a failed drill stays failed while the store cannot be read"
@@ -718,10 +667,7 @@ tests:
           - exp_labels: { severity: warning, runbook: restore-drill, vault_cluster: prod, destination: nfs }
             exp_annotations:
               summary: "The last restore drill of prod from nfs failed."
-              description: >-
-                Until a drill from there passes, do not count on restoring those backups. Next: `sealwatch doctor` and
-                `/vault backup` say why it failed, and `sealwatch snapshot inspect --from nfs` whether the snapshot is
-                intact and which key it needs. Remove the cause, then drill again.
+              description: "These backups may not be restorable. `sealwatch doctor` says why the drill failed."
               runbook_url: "/runbooks/restore-drill?cluster=prod&destination=nfs"
 
   - name: "does not fire: a destination that was never drilled has no failed drill"
@@ -754,10 +700,7 @@ tests:
           - exp_labels: { severity: warning, runbook: restore-drill, vault_cluster: prod, destination: nfs }
             exp_annotations:
               summary: "A restore drill of prod is overdue."
-              description: >-
-                Only a restore proves a backup, and a drill should pass every 2h 0m 0s. The last one that passed was 3h
-                5m 0s ago. Next: start the runbook. `sealwatch snapshot inspect --from nfs` shows beforehand which key
-                the drill needs.
+              description: "Only a restore proves a backup, and a drill should pass every 2h 0m 0s."
               runbook_url: "/runbooks/restore-drill?cluster=prod&destination=nfs"
 
   - name: "fires: drills are wanted, and none has ever passed"
@@ -774,9 +717,7 @@ tests:
           - exp_labels: { severity: warning, runbook: restore-drill, vault_cluster: prod, destination: nfs }
             exp_annotations:
               summary: "A restore drill of prod is overdue."
-              description: >-
-                Only a restore proves a backup, and a drill should pass every 2h 0m 0s. None has ever passed. Next:
-                start the runbook. `sealwatch snapshot inspect --from nfs` shows beforehand which key the drill needs.
+              description: "Only a restore proves a backup, and a drill should pass every 2h 0m 0s."
               runbook_url: "/runbooks/restore-drill?cluster=prod&destination=nfs"
 
   - name: "absent series: an overdue drill stays overdue while the store cannot be read"
@@ -793,9 +734,7 @@ tests:
           - exp_labels: { severity: warning, runbook: restore-drill, vault_cluster: prod, destination: nfs }
             exp_annotations:
               summary: "A restore drill of prod is overdue."
-              description: >-
-                Only a restore proves a backup, and a drill should pass every 2h 0m 0s. Next: start the runbook.
-                `sealwatch snapshot inspect --from nfs` shows beforehand which key the drill needs.
+              description: "Only a restore proves a backup, and a drill should pass every 2h 0m 0s."
               runbook_url: "/runbooks/restore-drill?cluster=prod&destination=nfs"
 
   - name: "does not fire: drills pass in time, from another destination"

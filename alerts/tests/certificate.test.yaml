@@ -3,7 +3,7 @@ rule_files: [../certificate.rules.yaml]
 evaluation_interval: 5m
 
 tests:
-  - name: "fires: two days before the end, with the advice of its problem"
+  - name: "fires: two days before the end"
     interval: 5m
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
@@ -22,12 +22,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, vault_cluster: prod, vault_node: vault-0, runbook: certificate-expiry }
             exp_annotations:
-              summary: >-
-                The certificate that vault-0 of prod shows expires in 2d 0h 0m 0s.
-              description: >-
-                Once it expires, every client that verifies it fails at vault-0. The expiring certificate may be that
-                of a CA in its chain. Next: Renew it, unless a new one is on its disk. Then send SIGHUP to the process
-                of vault-0: it serves the new one. No restart is needed.
+              summary: "The certificate of vault-0 (prod) has 2d 0h 0m 0s left."
+              description: "Once it or a CA in its chain expires, clients cannot connect to the node."
               runbook_url: "https://sealwatch.example.org/runbooks/certificate-expiry?cluster=prod"
 
   - name: "fires: after the end too, and without the collector problems"
@@ -46,11 +42,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, vault_cluster: prod, vault_node: vault-0, runbook: certificate-expiry }
             exp_annotations:
-              summary: >-
-                The certificate that vault-0 of prod shows has expired.
-              description: >-
-                Once it expires, every client that verifies it fails at vault-0. The expiring certificate may be that
-                of a CA in its chain. Next: renew it, and send SIGHUP to the process of vault-0. No restart is needed.
+              summary: "The certificate of vault-0 (prod) has -6m 0s left."
+              description: "Once it or a CA in its chain expires, clients cannot connect to the node."
               runbook_url: "https://sealwatch.example.org/runbooks/certificate-expiry?cluster=prod"
 
   - name: "fires: a certificate of 90 days from seven days and from one day before its end"

@@ -16,10 +16,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: exporter-token, vault_cluster: prod, collector: raft }
             exp_annotations:
-              summary: "sealwatch cannot read raft of prod"
-              description: >-
-                The collector raft cannot read all of its subject in prod. VaultQuorumAtRisk cannot be relied on meanwhile.
-                Next: read the cause in sealwatch's log ("collector could not read all"). If its reason is denied, the read token is missing, expired or lacks its policy: set clusters[].token to a token with the policy that `sealwatch policy exporter` prints, or leave the collector out of exporter.collectors to do without it. If it is wrong-cluster, correct the node's address.
+              summary: "sealwatch cannot read raft of prod."
+              description: "Alerts that need this data cannot fire. `sealwatch doctor` names the cause, which is usually the token."
               runbook_url: "https://sealwatch.example.org/runbooks/exporter-token?cluster=prod"
 
   - name: "fires: a key's round trip fails, which no token of the cluster mends"
@@ -33,12 +31,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: exporter-token, vault_cluster: prod, collector: kms-key }
             exp_annotations:
-              summary: "sealwatch cannot read kms-key of prod"
-              description: >-
-                The collector kms-key cannot read all of its subject in prod. Next: read the cause in sealwatch's log
-                ("collector could not read all"). A key of clusters[].kmsKeys cannot be read, or its round trip fails;
-                `sealwatch doctor` says what to do. This is sealwatch's own identity and network, and the nodes' may
-                differ: do not restart any node until you know that they can use the key.
+              summary: "sealwatch cannot read kms-key of prod."
+              description: "Alerts that need this data cannot fire. `sealwatch doctor` names the cause, which is usually the token."
               runbook_url: "https://sealwatch.example.org/runbooks/exporter-token?cluster=prod"
 
   - name: "fires: for a collector of Vault and for one that needs no token, and once for two replicas of sealwatch"
@@ -74,10 +68,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: exporter-token, vault_cluster: prod }
             exp_annotations:
-              summary: "sealwatch cannot read several parts of prod"
-              description: >-
-                These collectors fail: keyring, leases, raft, so their alerts cannot fire. Usually sealwatch's token is
-                missing, has expired or lacks its policy. Next: run `sealwatch doctor`, which names the cause.
+              summary: "sealwatch cannot read several parts of prod."
+              description: "Alerts that need this data cannot fire. `sealwatch doctor` names the cause, which is usually the token."
               runbook_url: "https://sealwatch.example.org/runbooks/exporter-token?cluster=prod"
 
   - name: "fires: on time for one collector through an election, and stays when the token expires too"
@@ -158,7 +150,7 @@ tests:
         eval_time: 20m
         exp_samples: [{ labels: '{vault_cluster="stage"}', value: 1 }]
 
-  - name: "one node: a cluster of one without a token fires for leases, and its text does not speak of a quorum"
+  - name: "one node: a cluster of one without a token fires for leases"
     interval: 30s
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
@@ -169,8 +161,6 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: exporter-token, vault_cluster: lab, collector: leases }
             exp_annotations:
-              summary: "sealwatch cannot read leases of lab"
-              description: >-
-                The collector leases cannot read all of its subject in lab.
-                Next: read the cause in sealwatch's log ("collector could not read all"). If its reason is denied, the read token is missing, expired or lacks its policy: set clusters[].token to a token with the policy that `sealwatch policy exporter` prints, or leave the collector out of exporter.collectors to do without it. If it is wrong-cluster, correct the node's address.
+              summary: "sealwatch cannot read leases of lab."
+              description: "Alerts that need this data cannot fire. `sealwatch doctor` names the cause, which is usually the token."
               runbook_url: "https://sealwatch.example.org/runbooks/exporter-token?cluster=lab"

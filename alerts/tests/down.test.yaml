@@ -17,13 +17,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, vault_cluster: prod, job: watch }
             exp_annotations:
-              summary: >-
-                Prometheus gets nothing from sealwatch about prod: an outage of Vault would raise no alert now.
-              description: >-
-                This says nothing about Vault itself, and alerts that just resolved may still be true. Next:
-                Prometheus' page of targets says why the scrape of the job watch fails, or lacks the target. Start
-                sealwatch, or read its log; `sealwatch config check` finds what keeps it from starting. Meanwhile
-                `sealwatch status` in a terminal shows the clusters.
+              summary: "Prometheus gets nothing from sealwatch about prod."
+              description: "An outage of Vault would raise no alert now, and alerts that have just resolved may still be true."
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "fires: discovery has dropped the pod, so that there is no `up` either"
@@ -139,11 +134,6 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: >-
-                Prometheus gets nothing from sealwatch about any cluster: an outage of Vault would raise no alert now.
-              description: >-
-                This says nothing about Vault itself, and alerts that just resolved may still be true. Next:
-                Prometheus' page of targets says why the scrape fails, or lacks the target. Start sealwatch, or read its
-                log; `sealwatch config check` finds what keeps it from starting. Meanwhile `sealwatch status` in a
-                terminal shows the clusters.
+              summary: "Prometheus gets nothing from sealwatch about any cluster."
+              description: "An outage of Vault would raise no alert now, and alerts that have just resolved may still be true."
               runbook_url: "https://sealwatch.example.org/"

@@ -18,9 +18,7 @@ tests:
             exp_annotations:
               summary: >-
                 The runbook sealed-node is due for a drill.
-              description: >-
-                Its last drill was 90d 1h 0m 30s ago. Next: reproduce its incident on a test cluster, and run `sealwatch run
-                sealed-node cluster=NAME --drill`. A drill makes real calls, and counts when it ends as resolved.
+              description: "Its last drill was 90d 1h 0m 30s ago."
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "does not fire: a runbook that was never practised, long after its interval"

@@ -19,12 +19,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: lost-peer, vault_cluster: prod, vault_node: vault-2 }
             exp_annotations:
-              summary: >-
-                vault-2 of prod does not keep up with the leader's writes, so it cannot take over at once.
-              description: >-
-                It is 1200000 entries of raft's log behind. Next: look at the disk and the processor of vault-2, and at
-                the network between it and the leader. Do not restart another node until it has caught up, and do not remove
-                it.
+              summary: "vault-2 of prod is 1.2M raft entries behind the leader."
+              description: "It cannot take over until it has caught up."
               runbook_url: "https://sealwatch.example.org/runbooks/lost-peer?cluster=prod&node=vault-2"
 
   - name: "fires: one entry above the threshold, and not at it"
@@ -121,13 +117,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: diagnose, vault_cluster: prod, raft_node_id: f00d }
             exp_annotations:
-              summary: >-
-                f00d has joined prod and gets no vote, so it cannot stand in for a lost node.
-              description: >-
-                Raft lists it as f00d. Autopilot gives a vote only to a member that stays healthy. Next: run `vault
-                operator raft autopilot state`. If the member is unhealthy, see that it is unsealed, that it and the
-                leader reach each other's cluster port (8201), and that its index grows. If it is healthy, look at
-                `server_stabilization_time` in `vault operator raft autopilot get-config`.
+              summary: "f00d has joined prod, but gets no vote."
+              description: "It cannot stand in for a lost node. `vault operator raft autopilot state` shows whether it is healthy."
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultNonVoterStuck"
 
   - name: "does not fire: for a permanent non-voter, nor for a member that gets its vote after a long copy"

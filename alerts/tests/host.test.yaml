@@ -16,10 +16,7 @@ tests:
           - exp_labels: { severity: warning, runbook: diagnose, vault_cluster: prod, vault_node: vault-0 }
             exp_annotations:
               summary: "The machine of vault-0 of prod is running out of memory."
-              description: >-
-                91 % of its memory is in use. If the kernel kills the server, it comes back sealed unless it unseals
-                itself. Next: see on that machine which process holds the memory. If it is Vault, look at the number of
-                leases; otherwise move the other process or add memory.
+              description: "91% of its memory is in use. If the kernel kills the server, it comes back sealed unless it has auto-unseal."
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultMemoryLow"
 
   - name: "fires: a disk is 86 % full"
@@ -39,9 +36,7 @@ tests:
               { severity: warning, runbook: disk-full, vault_cluster: prod, vault_node: vault-0, mountpoint: /data }
             exp_annotations:
               summary: "/data on vault-0 of prod is filling up."
-              description: >-
-                86 % of /data is used. Next: see what grows there. Rotate audit logs, move old snapshots away or
-                enlarge the volume. Do not delete anything in raft's directory.
+              description: "86% of the file system is used. If it holds raft's data or the only audit log, the node fails once it is full."
               runbook_url: "https://sealwatch.example.org/runbooks/disk-full?cluster=prod&node=vault-0&mountpoint=%2Fdata"
 
   - name: "fires: a disk is 96 % full, beside an empty one"
@@ -65,10 +60,7 @@ tests:
               { severity: critical, runbook: disk-full, vault_cluster: prod, vault_node: vault-0, mountpoint: /data }
             exp_annotations:
               summary: "/data on vault-0 of prod is almost full."
-              description: >-
-                96 % of /data was used when vault-0 last reported it. If it holds raft's data or the only audit log, the
-                node fails once it is full. Next: make room now. Move rotated audit logs and old snapshots away, or
-                enlarge the volume. Do not delete anything in raft's directory.
+              description: "96% of the file system was used at the last report. If it holds raft's data or the only audit log, the node fails once it is full."
               runbook_url: "https://sealwatch.example.org/runbooks/disk-full?cluster=prod&node=vault-0&mountpoint=%2Fdata"
 
   - name: "does not fire: at the thresholds of memory and of a ticket"

@@ -15,12 +15,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, vault_cluster: prod, runbook: rotate-keyring }
             exp_annotations:
-              summary: >-
-                The key that encrypts the storage of prod is due to be rotated.
-              description: >-
-                It is 365d 1h 0m 30s old. Nothing fails because of that. Next: run `vault operator rotate`, or `bao
-                operator rotate`. It needs no key shares and no restart, and old data stays readable. With an `interval`
-                in sys/rotate/config the server does it by itself from then on.
+              summary: "The encryption key of prod is due for rotation."
+              description: "The key is 365d 1h 0m 30s old. Nothing fails because of that."
               runbook_url: "https://sealwatch.example.org/runbooks/rotate-keyring?cluster=prod"
 
   - name: "does not fire: a key of 364 days"

@@ -2,7 +2,7 @@ rule_files: [../kms.rules.yaml]
 evaluation_interval: 30s
 
 tests:
-  - name: "fires: the active node cannot use its key service for two minutes, with what a woken person needs in its text"
+  - name: "fires: the active node cannot use its key service for two minutes"
     interval: 30s
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
@@ -16,11 +16,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod }
             exp_annotations:
-              summary: "prod cannot use its auto-unseal KMS"
-              description: >-
-                The active node of prod cannot use its KMS or HSM. Unsealed nodes keep running; one that restarts now stays sealed or does not start.
-                Unsealed: 3 of 3.
-                Next: do not restart, drain or upgrade any node. Open the runbook, and wake the owner of the key.
+              summary: "prod cannot use its auto-unseal KMS: running nodes keep working, but one that restarts stays down."
+              description: "The access may have been cut on purpose, to keep the cluster sealed. `sealwatch status` shows the next step."
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
   - name: "fires: once, when two replicas of sealwatch both see it"
@@ -158,12 +155,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: kms-unavailable, vault_cluster: prod, backend: hsm }
             exp_annotations:
-              summary: >-
-                prod cannot use its seal hsm, and depends on the others to unseal.
-              description: >-
-                Seals that work: 1. What is seal-wrapped meanwhile can only be read with those. Next: read the cause in
-                the active node's log ("seal wrapper health check failed") and repair that KMS. Do not remove a seal
-                until sys/seal-backend-status says fully_wrapped.
+              summary: "prod cannot use its seal hsm."
+              description: "Nodes depend on the other seals to unseal."
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
   - name: "does not fire: when every seal fails, none is told as one of several"
@@ -175,7 +168,7 @@ tests:
       - expr: count_over_time(ALERTS{alertname="VaultSealBackendFailing",alertstate="firing"}[20m])
         eval_time: 20m
 
-  - name: "fires: the key is scheduled for deletion, with the time that is left"
+  - name: "fires: the key is scheduled for deletion"
     interval: 1m
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
@@ -196,10 +189,7 @@ tests:
             exp_annotations:
               summary: >-
                 The KMS key unseal that unseals prod is scheduled for deletion.
-              description: >-
-                No node can unseal with it now. Once it is deleted, storage and snapshots that no other key seals are
-                lost for good. Time left: 6d 23h 59m 0s. Next: do not restart any node. Have the key's owner run `aws kms
-                cancel-key-deletion` and then `aws kms enable-key`, and look up in CloudTrail who scheduled it.
+              description: "No node can unseal with it now. Once it is deleted, the storage and snapshots that no other key seals are lost."
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
   - name: "absent series: a key that was to be deleted and is no longer found is not repaired"
@@ -224,11 +214,7 @@ tests:
             exp_annotations:
               summary: >-
                 The KMS key unseal that unseals prod is scheduled for deletion.
-              description: >-
-                No node can unseal with it now. Once it is deleted, storage and snapshots that no other key seals are
-                lost for good. sealwatch can no longer read its state (not-found). Next: do not restart any node. Have the key's
-                owner run `aws kms cancel-key-deletion` and then `aws kms enable-key`, and look up in CloudTrail who
-                scheduled it.
+              description: "No node can unseal with it now. Once it is deleted, the storage and snapshots that no other key seals are lost."
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
   - name: "fires: the key is disabled, as it is after a cancelled deletion"
@@ -252,10 +238,7 @@ tests:
             exp_annotations:
               summary: >-
                 The KMS key unseal is not enabled, so no node of prod can unseal with it.
-              description: >-
-                Unsealed nodes keep running. The key is disabled. Next: do not restart any node. Ask the key's owner whether this is
-                meant to keep the cluster sealed. If not, `aws kms enable-key` enables a disabled key, and `aws kms
-                describe-key` says what an unavailable one lacks.
+              description: "Running nodes keep working, but one that restarts stays down. The key may have been disabled on purpose, to keep the cluster sealed."
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
   - name: "absent series: an unavailable key is told until it is read as enabled"
@@ -270,131 +253,6 @@ tests:
         exp_samples: [{ labels: '{vault_cluster="prod"}', value: 1 }]
       - expr: count by (vault_cluster) (ALERTS{alertname="VaultKmsKeyDisabled",alertstate="firing"})
         eval_time: 21m
-
-  - name: "fires: a deletion at gcp has that provider's advice"
-    interval: 1m
-    external_labels: { sealwatch_url: "https://sealwatch.example.org" }
-    input_series:
-      - series: 'sealwatch_kms_key_info{vault_cluster="prod",key="unseal",provider="gcp"}'
-        values: "1x5"
-      - series: 'sealwatch_kms_key_state{vault_cluster="prod",key="unseal",state="pending-deletion"}'
-        values: "1x5"
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: VaultKmsKeyPendingDeletion
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
-            exp_annotations:
-              summary: The KMS key unseal that unseals prod is scheduled for deletion.
-              description: >-
-                No node can unseal with it now. Once it is deleted, storage and snapshots that no other key seals are
-                lost for good. Next: do not restart any node. Have the key's owner run `gcloud kms keys versions restore` and
-                then `gcloud kms keys versions enable`, and look up in Cloud Audit Logs who scheduled it.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
-
-  - name: "fires: a deletion at azure has that provider's advice"
-    interval: 1m
-    external_labels: { sealwatch_url: "https://sealwatch.example.org" }
-    input_series:
-      - series: 'sealwatch_kms_key_info{vault_cluster="prod",key="unseal",provider="azure"}'
-        values: "1x5"
-      - series: 'sealwatch_kms_key_state{vault_cluster="prod",key="unseal",state="pending-deletion"}'
-        values: "1x5"
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: VaultKmsKeyPendingDeletion
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
-            exp_annotations:
-              summary: The KMS key unseal that unseals prod is scheduled for deletion.
-              description: >-
-                No node can unseal with it now. Once it is deleted, storage and snapshots that no other key seals are
-                lost for good. Next: do not restart any node. Have the key's owner run `az keyvault key recover` at once:
-                without purge protection it can be purged earlier. The vault's audit log says who deleted it.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
-
-  - name: "fires: a key of gcp that is disabled has that provider's advice"
-    interval: 1m
-    external_labels: { sealwatch_url: "https://sealwatch.example.org" }
-    input_series:
-      - series: 'sealwatch_kms_key_info{vault_cluster="prod",key="unseal",provider="gcp"}'
-        values: "1x5"
-      - series: 'sealwatch_kms_key_state{vault_cluster="prod",key="unseal",state="disabled"}'
-        values: "1x5"
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: VaultKmsKeyDisabled
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
-            exp_annotations:
-              summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
-              description: >-
-                Unsealed nodes keep running. The key is disabled. Next: do not restart any node. Ask the key's owner whether this is
-                meant to keep the cluster sealed. If not, `gcloud kms keys versions enable` enables a disabled version,
-                and `gcloud kms keys versions list` says what became of an unavailable one.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
-
-  - name: "fires: a key of azure that is unavailable has that provider's advice"
-    interval: 1m
-    external_labels: { sealwatch_url: "https://sealwatch.example.org" }
-    input_series:
-      - series: 'sealwatch_kms_key_info{vault_cluster="prod",key="unseal",provider="azure"}'
-        values: "1x5"
-      - series: 'sealwatch_kms_key_state{vault_cluster="prod",key="unseal",state="unavailable"}'
-        values: "1x5"
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: VaultKmsKeyDisabled
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
-            exp_annotations:
-              summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
-              description: >-
-                Unsealed nodes keep running. The key is unavailable. Next: do not restart any node. Ask the key's owner whether this is
-                meant to keep the cluster sealed. If not, `az keyvault key set-attributes` enables a disabled key, and
-                moves the dates of an unavailable one, which still unwraps but wraps nothing.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
-
-  - name: "fires: a key of transit that is disabled has that provider's advice"
-    interval: 1m
-    external_labels: { sealwatch_url: "https://sealwatch.example.org" }
-    input_series:
-      - series: 'sealwatch_kms_key_info{vault_cluster="prod",key="unseal",provider="transit"}'
-        values: "1x5"
-      - series: 'sealwatch_kms_key_state{vault_cluster="prod",key="unseal",state="disabled"}'
-        values: "1x5"
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: VaultKmsKeyDisabled
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
-            exp_annotations:
-              summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
-              description: >-
-                Unsealed nodes keep running. The key is disabled. Next: do not restart any node. Ask the key's owner whether this is
-                meant to keep the cluster sealed. If not, lower the key's min_decryption_version, or undo OpenBao's soft
-                delete.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
-
-  - name: "fires: a key of pkcs11 that is unavailable has that provider's advice"
-    interval: 1m
-    external_labels: { sealwatch_url: "https://sealwatch.example.org" }
-    input_series:
-      - series: 'sealwatch_kms_key_info{vault_cluster="prod",key="unseal",provider="pkcs11"}'
-        values: "1x5"
-      - series: 'sealwatch_kms_key_state{vault_cluster="prod",key="unseal",state="unavailable"}'
-        values: "1x5"
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: VaultKmsKeyDisabled
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
-            exp_annotations:
-              summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
-              description: >-
-                Unsealed nodes keep running. The key is unavailable. Next: do not restart any node. Ask the key's owner whether this is
-                meant to keep the cluster sealed. If not, the HSM's security officer must unlock the user PIN.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
   - name: "fires: an enabled key is no longer found, and that is still told an hour later"
     interval: 1m
@@ -415,10 +273,7 @@ tests:
           - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
             exp_annotations:
               summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
-              description: >-
-                Unsealed nodes keep running. sealwatch can no longer read its state (not-found). Next: do not restart any node. Ask the
-                key's owner whether this is meant to keep the cluster sealed. If not, have them bring back the very same
-                key: a new one of its name decrypts nothing.
+              description: "Running nodes keep working, but one that restarts stays down. The key may have been disabled on purpose, to keep the cluster sealed."
               runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
 
   - name: "does not fire: a key that was never found is a mistake in the configuration"
@@ -477,109 +332,3 @@ tests:
       - { series: 'sealwatch_node_seal_recovery{vault_cluster="prod",vault_node="vault-0"}', values: "1x20" }
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS{alertname="VaultKmsUnavailable"}[20m])', eval_time: 20m }
-
-  - name: "fires: during a seal on purpose, and asks for the key only once the reopening has begun"
-    interval: 1m
-    external_labels: { sealwatch_url: "https://sealwatch.example.org" }
-    input_series:
-      - { series: 'sealwatch_kms_key_state{vault_cluster="prod",key="unseal",state="disabled"}', values: "1x9" }
-      - { series: 'sealwatch_kms_healthy{vault_cluster="prod"}', values: "0x9" }
-      - { series: 'sealwatch_kms_backend_healthy{vault_cluster="prod",backend="hsm"}', values: "0x9" }
-      - { series: 'sealwatch_kms_backend_healthy{vault_cluster="prod",backend="aws"}', values: "1x9" }
-      - series: 'sealwatch_operation_start_timestamp_seconds{vault_cluster="prod",operation="seal",run="run-1"}'
-        values: "1x6 stale"
-      - series: 'sealwatch_operation_start_timestamp_seconds{vault_cluster="prod",operation="reopen",run="run-2"}'
-        values: "_x7 420x2"
-    alert_rule_test:
-      - eval_time: 6m
-        alertname: VaultKmsKeyDisabled
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
-            exp_annotations:
-              summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
-              description: >-
-                Unsealed nodes keep running. The key is disabled.
-                Next: do not restore the key or the access to it, because prod was sealed on purpose (run-1). When the
-                incident is over, lift the seal with reopen-after-seal.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
-      - eval_time: 6m
-        alertname: VaultKmsUnavailable
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod }
-            exp_annotations:
-              summary: prod cannot use its auto-unseal KMS
-              description: >-
-                The active node of prod cannot use its KMS or HSM. Unsealed nodes keep running; one that restarts now
-                stays sealed or does not start. Unsealed: unknown of unknown.
-                Next: do not restore the key or the access to it, because prod was sealed on purpose (run-1). When the
-                incident is over, lift the seal with reopen-after-seal.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
-      - eval_time: 6m
-        alertname: VaultSealBackendFailing
-        exp_alerts:
-          - exp_labels: { severity: warning, runbook: kms-unavailable, vault_cluster: prod, backend: hsm }
-            exp_annotations:
-              summary: prod cannot use its seal hsm, and depends on the others to unseal.
-              description: >-
-                Seals that work: 1. What is seal-wrapped meanwhile can only be read with those.
-                Next: do not restore the key or the access to it, because prod was sealed on purpose (run-1). When the
-                incident is over, lift the seal with reopen-after-seal.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
-      - eval_time: 9m
-        alertname: VaultKmsKeyDisabled
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
-            exp_annotations:
-              summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
-              description: >-
-                Unsealed nodes keep running. The key is disabled. Next: do not restart any node. Ask the key's owner
-                whether this is meant to keep the cluster sealed. If not, have them enable it.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
-
-  - name: "fires: while a seal waits for approval, and points to its run"
-    interval: 1m
-    external_labels: { sealwatch_url: "https://sealwatch.example.org" }
-    input_series:
-      - { series: 'sealwatch_kms_key_state{vault_cluster="prod",key="unseal",state="disabled"}', values: "1x6" }
-      - { series: 'sealwatch_kms_backend_healthy{vault_cluster="prod",backend="hsm"}', values: "0x6" }
-      - { series: 'sealwatch_kms_backend_healthy{vault_cluster="prod",backend="aws"}', values: "1x6" }
-      - { series: 'sealwatch_problem_advice_withheld{vault_cluster="prod",problem="kms-key-disabled"}', values: "1x6" }
-      - series: 'sealwatch_problem_advice_withheld{vault_cluster="prod",problem="seal-backend-fails"}'
-        values: "1x6"
-      - { series: 'sealwatch_kms_healthy{vault_cluster="prod"}', values: "0x6" }
-      - { series: 'sealwatch_problem_advice_withheld{vault_cluster="prod",problem="key-service-away"}', values: "1x6" }
-    alert_rule_test:
-      - eval_time: 6m
-        alertname: VaultKmsUnavailable
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod }
-            exp_annotations:
-              summary: prod cannot use its auto-unseal KMS
-              description: >-
-                The active node of prod cannot use its KMS or HSM. Unsealed nodes keep running; one that restarts now
-                stays sealed or does not start. Unsealed: unknown of unknown.
-                Next: do not restart any node. Restore the access to the key only if `sealwatch status` or its run asks
-                for it.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
-      - eval_time: 6m
-        alertname: VaultKmsKeyDisabled
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: kms-unavailable, vault_cluster: prod, key: unseal }
-            exp_annotations:
-              summary: The KMS key unseal is not enabled, so no node of prod can unseal with it.
-              description: >-
-                Unsealed nodes keep running. The key is disabled.
-                Next: follow the run that `sealwatch status` names. Restore the key or the access to it only if that run
-                asks for it.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"
-      - eval_time: 6m
-        alertname: VaultSealBackendFailing
-        exp_alerts:
-          - exp_labels: { severity: warning, runbook: kms-unavailable, vault_cluster: prod, backend: hsm }
-            exp_annotations:
-              summary: prod cannot use its seal hsm, and depends on the others to unseal.
-              description: >-
-                Seals that work: 1. What is seal-wrapped meanwhile can only be read with those.
-                Next: follow the run that `sealwatch status` names. Restore the key or the access to it only if that run
-                asks for it.
-              runbook_url: "https://sealwatch.example.org/runbooks/kms-unavailable?cluster=prod"

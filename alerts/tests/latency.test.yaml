@@ -16,10 +16,7 @@ tests:
           - exp_labels: { severity: warning, runbook: high-latency, vault_cluster: prod }
             exp_annotations:
               summary: "prod answers requests slowly."
-              description: >-
-                A request to the active node of prod takes 210ms on average; a healthy one takes a few milliseconds.
-                Next: start the runbook, which measures whether the time goes to audit, disk, network, leases or one
-                client. Do not restart any node: that only moves the load.
+              description: "A request takes 210ms on average."
               runbook_url: "https://sealwatch.example.org/runbooks/high-latency?cluster=prod"
 
   - name: "fires: commits take 110 ms"
@@ -36,10 +33,7 @@ tests:
           - exp_labels: { severity: warning, runbook: high-latency, vault_cluster: prod }
             exp_annotations:
               summary: "prod stores its writes slowly."
-              description: >-
-                A raft commit of prod takes 110ms on average, and every write and login waits for at least one. Next:
-                start the runbook, which compares the leader's disk, the followers' disks and the network. On cloud
-                disks, look for used-up IOPS or burst credits.
+              description: "A raft commit takes 110ms on average, and every write and login waits for one."
               runbook_url: "https://sealwatch.example.org/runbooks/high-latency?cluster=prod"
 
   - name: "fires: audit writes take 55 ms"
@@ -56,10 +50,7 @@ tests:
           - exp_labels: { severity: warning, runbook: high-latency, vault_cluster: prod }
             exp_annotations:
               summary: "An audit device slows down every request to prod."
-              description: >-
-                The active node of prod takes 55ms on average to write an audit entry, and each request waits for two.
-                Next: start the runbook, which names the slowest device. Then look at its disk, or at what reads its
-                socket.
+              description: "An audit entry takes 55ms on average, and each request waits for two."
               runbook_url: "https://sealwatch.example.org/runbooks/high-latency?cluster=prod"
 
   - name: "fires: on through a fail-over to a node that is slow too"

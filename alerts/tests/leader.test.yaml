@@ -17,12 +17,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, runbook: no-leader, vault_cluster: prod }
             exp_annotations:
-              summary: "prod has no active node"
-              description: >-
-                None of the 3 nodes of prod reports that it is active.
-                Answering: 3.
-                Unsealed: 0.
-                Next: open the runbook, which finds the cause. Do not restart unsealed nodes.
+              summary: "sealwatch finds no active node in prod."
+              description: "Without an active node, all requests fail. `sealwatch status` shows the cause and the next step."
               runbook_url: "https://sealwatch.example.org/runbooks/no-leader?cluster=prod"
 
   - name: "fires: no node answers any more"
@@ -131,7 +127,7 @@ tests:
     alert_rule_test:
       - { eval_time: 10m, alertname: VaultNoActiveNode }
 
-  - name: "fires: in the words of the problem that the diagnosis found"
+  - name: "fires: for a problem that the diagnosis found"
     interval: 30s
     input_series:
       - { series: 'sealwatch_cluster_expected_nodes{vault_cluster="prod"}', values: "3x20" }
@@ -144,15 +140,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, runbook: no-leader, vault_cluster: prod }
             exp_annotations:
-              summary: "The unsealed nodes of prod are non-voters and cannot elect a leader: all requests fail."
-              description: >-
-                None of the 3 nodes of prod reports that it is active.
-                Answering: unknown.
-                Unsealed: unknown.
-                Next: Start and unseal the nodes that have a vote, with the data that they have.
+              summary: "sealwatch finds no active node in prod."
+              description: "Without an active node, all requests fail. `sealwatch status` shows the cause and the next step."
               runbook_url: "/runbooks/no-leader?cluster=prod"
 
-  - name: "fires: VaultClusterUnreachable together with VaultNoActiveNode, with each node's reason"
+  - name: "fires: VaultClusterUnreachable together with VaultNoActiveNode"
     interval: 30s
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
@@ -172,10 +164,7 @@ tests:
             exp_annotations:
               summary: >-
                 No node of prod answers sealwatch.
-              description: >-
-                No node of prod answers sealwatch. vault-0: unreachable. vault-1: timeout. Next: run `vault status` from
-                another machine. If it gets an answer, fix the network between sealwatch and the nodes. If not, bring
-                back the nodes with the data that they have, except any that were removed.
+              description: "The cluster is down, or sealwatch's network path to it is."
               runbook_url: "https://sealwatch.example.org/runbooks/no-leader?cluster=prod"
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="VaultNoActiveNode",alertstate="firing"})', eval_time: 90s }
@@ -183,7 +172,7 @@ tests:
         eval_time: 2m
         exp_samples: [{ labels: "{}", value: 1 }]
 
-  - name: "fires: VaultClusterUnreachable in the words of the diagnosis, which does not know whether the cluster serves"
+  - name: "fires: VaultClusterUnreachable, although the diagnosis does not know whether the cluster serves"
     interval: 30s
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
@@ -195,12 +184,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, runbook: no-leader, vault_cluster: prod }
             exp_annotations:
-              summary: >-
-                It is not known whether prod has a leader: too few of its nodes answer sealwatch.
-              description: >-
-                No node of prod answers sealwatch. Next: Ask each node from another machine: `vault status -address=…`.
-                If one says that it is active, fix the network between sealwatch and the nodes. If none answers there
-                either, bring back the nodes with the data that they have.
+              summary: "No node of prod answers sealwatch."
+              description: "The cluster is down, or sealwatch's network path to it is."
               runbook_url: "https://sealwatch.example.org/runbooks/no-leader?cluster=prod"
 
   - name: "does not fire: VaultClusterUnreachable when one replica of sealwatch gets an answer"
@@ -235,7 +220,7 @@ tests:
           eval_time: 10m,
         }
 
-  - name: "fires: VaultClusterSealed after 20 s, before VaultNoActiveNode, in the words of the diagnosis"
+  - name: "fires: VaultClusterSealed after 20 s, before VaultNoActiveNode"
     interval: 30s
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
@@ -255,11 +240,7 @@ tests:
             exp_annotations:
               summary: >-
                 Too many nodes of prod are sealed: there is no leader, and all requests fail.
-              description: >-
-                Sealed: vault-1, vault-2. Next: Unseal them. With key shares, the holders enter them at each sealed
-                node. With auto-unseal, check the KMS first. Do not restart an unsealed node. No
-                removal from raft now: the sealed nodes have their data. No `peers.json` now: the sealed nodes have
-                their data.
+              description: "The cluster may have been sealed on purpose. `sealwatch status` says whether to unseal it."
               runbook_url: "https://sealwatch.example.org/runbooks/no-leader?cluster=prod"
     promql_expr_test:
       - { expr: 'count(ALERTS{alertname="VaultNoActiveNode",alertstate="firing"})', eval_time: 90s }
@@ -393,12 +374,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: no-leader, vault_cluster: prod }
             exp_annotations:
-              summary: >-
-                The leader of prod keeps changing, and requests fail at each change.
-              description: >-
-                sealwatch saw 6 changes within the last hour. Next: if no restarts or step-downs explain them, open the
-                runbook, which compares the nodes' clocks, cluster ports, disks and processors. Do not restart unsealed
-                nodes.
+              summary: "The leader of prod has changed 6 times within an hour."
+              description: "Requests fail for some seconds at each change."
               runbook_url: "https://sealwatch.example.org/runbooks/no-leader?cluster=prod"
     promql_expr_test:
       - expr: count(ALERTS{alertname="VaultLeaderFlapping",alertstate="firing"})

@@ -14,10 +14,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: lease-explosion, vault_cluster: prod }
             exp_annotations:
-              summary: "prod holds very many leases."
-              description: >-
-                prod has 50001 leases. Each takes memory, and a new leader must load them all. Next: start the runbook,
-                which finds the mount and role that hold the most. Stop their source before you revoke any.
+              summary: "prod has 50k leases."
+              description: "Each lease takes memory, and a new leader must load them all."
               runbook_url: "https://sealwatch.example.org/runbooks/lease-explosion?cluster=prod"
 
   - name: "fires: on through a fail-over, while the new leader loads the leases"
@@ -44,11 +42,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: lease-explosion, vault_cluster: prod }
             exp_annotations:
-              summary: "prod creates leases much faster than they expire."
-              description: >-
-                prod has gained 12000 leases within an hour. Usually one client logs in or asks for credentials again
-                instead of using what it has. Next: start the runbook, which finds the mount and role, and can limit
-                them.
+              summary: "prod has gained 12k leases within an hour."
+              description: "Usually one client logs in or asks for credentials again, instead of using what it has."
               runbook_url: "https://sealwatch.example.org/runbooks/lease-explosion?cluster=prod"
 
   - name: "fires: as long as a leak goes on, though its share shrinks, and ends after it"
@@ -82,11 +77,8 @@ tests:
                 mount_accessor: database_3c4d,
               }
             exp_annotations:
-              summary: "prod cannot revoke credentials of database/, so they may still work."
-              description: >-
-                Irrevocable leases of this mount: 2. Next: start the runbook, which shows their errors, and revokes them
-                again once you have repaired the backend.
-                Use `-force` only after you have removed the credentials in the backend.
+              summary: "prod cannot revoke 2 leases of database/."
+              description: "Their credentials may still work."
               runbook_url: "https://sealwatch.example.org/runbooks/irrevocable-leases?cluster=prod&mount=database_3c4d"
 
   - name: "fires: once for each mount, also for one without a name"
@@ -114,11 +106,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: lease-explosion, vault_cluster: prod, quota: team }
             exp_annotations:
-              summary: "The lease quota team of prod is nearly used up."
-              description: >-
-                91 % of the quota is used. At its limit, Vault refuses the logins and new credentials that it covers.
-                Next: start the runbook to find what holds the leases. If they are all needed, raise `max_leases` of
-                sys/quotas/lease-count/team.
+              summary: "The lease quota team of prod is 91% used."
+              description: "At its limit, Vault refuses the logins and new credentials that it covers."
               runbook_url: "https://sealwatch.example.org/runbooks/lease-explosion?cluster=prod"
 
   - name: "fires: 51 tokens a second"
@@ -133,11 +122,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: lease-explosion, vault_cluster: prod }
             exp_annotations:
-              summary: "prod creates tokens very fast."
-              description: >-
-                prod creates 51 service tokens a second, and stores each with a lease. Usually one client logs in for
-                every request. Next: start the runbook, which finds the auth method and can limit it. Have that client
-                keep its token, or give it batch tokens.
+              summary: "prod creates 51 service tokens a second."
+              description: "Each token costs several writes. Usually one client logs in for every request."
               runbook_url: "https://sealwatch.example.org/runbooks/lease-explosion?cluster=prod"
 
   - name: "does not fire: at each threshold"

@@ -15,13 +15,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, vault_cluster: prod, runbook: diagnose }
             exp_annotations:
-              summary: >-
-                The licence of prod expires in 29d 22h 59m 30s.
-              description: >-
-                With an expired licence the nodes keep running, but a version that was released after the expiry does not
-                start. When the licence terminates, which may be a day later, no version does. Next: get a new licence
-                from the vendor, put it where `license_path` or VAULT_LICENSE_PATH points on every node, and run `vault
-                write -f sys/config/reload/license` at each. `vault license get` shows the one in use.
+              summary: "The licence of prod expires soon or has expired."
+              description: "The time left is 29d 22h 59m 30s. After that, newer versions of Vault do not start."
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultLicenseEndsSoon"
 
   - name: "fires: a page three days before the termination"
@@ -37,13 +32,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, vault_cluster: prod, runbook: diagnose }
             exp_annotations:
-              summary: >-
-                The licence of prod terminates in 2d 23h 54m 30s: from then on, a node that restarts does not come back.
-              description: >-
-                With a terminated licence, unsealed nodes keep running, but none starts or unseals. Do not restart or drain any node
-                of prod before it has the new one. Next: get a new licence from the vendor, put it where `license_path`
-                or VAULT_LICENSE_PATH points on every node, and run `vault write -f sys/config/reload/license` at each.
-                `vault license get` shows the one in use.
+              summary: "The licence of prod terminates soon or has terminated."
+              description: "The time left is 2d 23h 54m 30s. After that, a node that restarts does not come back."
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultLicenseTerminates"
 
   - name: "absent series: without a token, sys/health still tells the termination"
@@ -57,13 +47,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, vault_cluster: prod, runbook: diagnose }
             exp_annotations:
-              summary: >-
-                The licence of prod has terminated: from then on, a node that restarts does not come back.
-              description: >-
-                With a terminated licence, unsealed nodes keep running, but none starts or unseals. Do not restart or drain any node
-                of prod before it has the new one. Next: get a new licence from the vendor, put it where `license_path`
-                or VAULT_LICENSE_PATH points on every node, and run `vault write -f sys/config/reload/license` at each.
-                `vault license get` shows the one in use.
+              summary: "The licence of prod terminates soon or has terminated."
+              description: "The time left is 0s. After that, a node that restarts does not come back."
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultLicenseTerminates"
 
   - name: "does not fire: no page for a licence that has expired and terminates in two months"

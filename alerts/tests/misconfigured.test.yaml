@@ -14,10 +14,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, part: cluster prod }
             exp_annotations:
-              summary: "sealwatch cannot use cluster prod as it is written"
-              description: >-
-                sealwatch does without cluster prod, or uses it as it last was good. A cluster that is left out is not watched: no other alert fires for it.
-                Next: `sealwatch doctor` names file, line and column, and so do sealwatch's log and its web UI. Correct that line of the configuration or of the file in runbooks.directory. A corrected runbook or cluster is taken with `POST /-/reload`, other parts at the next start.
+              summary: "sealwatch cannot use cluster prod as it is written."
+              description: "It does without that part, or uses its last valid version. `sealwatch doctor` names the mistake."
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "fires: once for each part, and once for two replicas of sealwatch"
@@ -38,20 +36,19 @@ tests:
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
       - { series: 'sealwatch_prefix_misconfigured{vault_cluster="prod",prefix="secret/shpo/"}', values: "1x60" }
-      - { series: 'sealwatch_collector_success{vault_cluster="prod",collector="raft"}', values: "0x60" }
+      - series: 'ALERTS{alertname="SealwatchCollectorFailing",alertstate="pending",vault_cluster="prod",collector="raft"}'
+        values: "_ 1x59"
       - { series: 'sealwatch_prefix_misconfigured{vault_cluster="stage",prefix="secret/"}', values: "1x60" }
-      - { series: 'sealwatch_collector_success{vault_cluster="stage",collector="raft"}', values: "0x60" }
-      - { series: 'sealwatch_collector_success{vault_cluster="stage",collector="keyring"}', values: "0x60" }
+      - series: 'ALERTS{alertname="SealwatchCollectorFailing",alertstate="pending",vault_cluster="stage"}'
+        values: "_x3 1x56"
     alert_rule_test:
       - eval_time: 6m
         alertname: SealwatchMisconfigured
         exp_alerts:
           - exp_labels: { severity: warning, part: secret/shpo/ of prod, prefix: secret/shpo/ }
             exp_annotations:
-              summary: "sealwatch cannot use secret/shpo/ of prod as it is written"
-              description: >-
-                This prefix of clients.secrets is mistyped, empty, too large or denied, so its overdue secrets may go unnoticed.
-                Next: run `sealwatch expiry`, which gives the reason and the fix.
+              summary: "sealwatch cannot use secret/shpo/ of prod as it is written."
+              description: "It does without that part, or uses its last valid version. `sealwatch doctor` names the mistake."
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "does not fire: a file that was read half-written, and was whole at the next reload"

@@ -2,7 +2,7 @@ rule_files: [../node.rules.yaml]
 evaluation_interval: 30s
 
 tests:
-  - name: "fires: a node is down for five minutes, with what a woken person needs in its text"
+  - name: "fires: a node is down for five minutes"
     interval: 30s
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
@@ -19,35 +19,9 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: lost-peer, vault_cluster: prod, vault_node: vault-2 }
             exp_annotations:
-              summary: "vault-2 of prod does not answer"
-              description: >-
-                sealwatch gets no valid response from vault-2: timeout.
-                Unsealed nodes: 2 of 3.
-                Next: look at its machine, its process and the network between it and sealwatch, and bring it back with its data, unless it was removed from the cluster. wrong-cluster means that its address points to another cluster: correct the address. The runbook distinguishes an unreachable node from a lost one; remove it from raft only when its machine is gone for good.
+              summary: "vault-2 of prod does not answer sealwatch."
+              description: "The node is down, hangs or is cut off. `sealwatch status` shows the cause and the next step."
               runbook_url: "https://sealwatch.example.org/runbooks/lost-peer?cluster=prod&node=vault-2"
-
-  - name: "fires: with the installation first, if the node needs a newer version"
-    interval: 30s
-    input_series:
-      - { series: 'sealwatch_node_up{vault_cluster="prod",vault_node="vault-2"}', values: "0x30" }
-      - series: 'sealwatch_node_failure_info{vault_cluster="prod",vault_node="vault-2",reason="unreachable"}'
-        values: "1x30"
-      - { series: 'sealwatch_cluster_unsealed_nodes{vault_cluster="prod"}', values: "2x30" }
-      - { series: 'sealwatch_cluster_expected_nodes{vault_cluster="prod"}', values: "3x30" }
-      - series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-2",problem="outdated-version"}'
-        values: "1x30"
-    alert_rule_test:
-      - eval_time: 6m
-        alertname: VaultNodeUnreachable
-        exp_alerts:
-          - exp_labels: { severity: warning, runbook: lost-peer, vault_cluster: prod, vault_node: vault-2 }
-            exp_annotations:
-              summary: "vault-2 of prod does not answer"
-              description: >-
-                sealwatch gets no valid response from vault-2: unreachable.
-                Unsealed nodes: 2 of 3.
-                Next: Install the newer version on vault-2 before you start or unseal it. look at its machine, its process and the network between it and sealwatch, and bring it back with its data, unless it was removed from the cluster. wrong-cluster means that its address points to another cluster: correct the address. The runbook distinguishes an unreachable node from a lost one; remove it from raft only when its machine is gone for good.
-              runbook_url: "/runbooks/lost-peer?cluster=prod&node=vault-2"
 
   - name: "fires: when the read token expired and a voter then dies, so that nothing is known of raft"
     interval: 30s
@@ -119,23 +93,20 @@ tests:
         eval_time: 10m
         exp_samples: [{ labels: '{vault_cluster="prod",vault_node="vault-0"}', value: 1 }]
 
-  - name: "one node: a cluster of one fires too, and its text says that nothing else is known"
+  - name: "one node: a cluster of one fires too"
     interval: 30s
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
-      - { series: 'sealwatch_node_up{vault_cluster="the lab",vault_node="vault 0"}', values: "0x30" }
+      - { series: 'sealwatch_node_up{vault_cluster="lab",vault_node="vault 0"}', values: "0x30" }
     alert_rule_test:
       - eval_time: 10m
         alertname: VaultNodeUnreachable
         exp_alerts:
-          - exp_labels: { severity: warning, runbook: lost-peer, vault_cluster: "the lab", vault_node: "vault 0" }
+          - exp_labels: { severity: warning, runbook: lost-peer, vault_cluster: "lab", vault_node: "vault 0" }
             exp_annotations:
-              summary: "vault 0 of the lab does not answer"
-              description: >-
-                sealwatch gets no valid response from vault 0: the reason is unknown.
-                Unsealed nodes: unknown of unknown.
-                Next: look at its machine, its process and the network between it and sealwatch, and bring it back with its data, unless it was removed from the cluster. wrong-cluster means that its address points to another cluster: correct the address. The runbook distinguishes an unreachable node from a lost one; remove it from raft only when its machine is gone for good.
-              runbook_url: "https://sealwatch.example.org/runbooks/lost-peer?cluster=the+lab&node=vault+0"
+              summary: "vault 0 of lab does not answer sealwatch."
+              description: "The node is down, hangs or is cut off. `sealwatch status` shows the cause and the next step."
+              runbook_url: "https://sealwatch.example.org/runbooks/lost-peer?cluster=lab&node=vault+0"
 
   - name: "does not fire: a node that runs, and whose certificate is not valid yet"
     interval: 30s

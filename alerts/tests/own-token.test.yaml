@@ -18,11 +18,7 @@ tests:
             exp_annotations:
               summary: >-
                 The token with which sealwatch reads prod expires soon, and nothing renews it.
-              description: >-
-                Left when it was last looked up: 2d 15h 57m 30s. Without it sealwatch still sees sealed nodes and a
-                missing leader, but not raft, leases or audit, and their alerts cannot fire. Next: renew the token, or
-                put a new one where clusters[].token points; a file is read again at each call. To fix this for good,
-                let sealwatch log in by itself (clusters[].auth).
+              description: "It had 2d 15h 57m 30s left when it was last looked up. Without it, the alerts about raft, leases and auditing cannot fire."
               runbook_url: "https://sealwatch.example.org/runbooks/exporter-token?cluster=prod"
 
   - name: "fires: a token of a year not before its last week"

@@ -15,10 +15,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, part: store }
             exp_annotations:
-              summary: "sealwatch works without its part store"
-              description: >-
-                The part store of sealwatch does not work. No run can be started or carried on, and Alertmanager keeps the alerts that it cannot deliver.
-                Next: open /-/ready of sealwatch, which says why. It is tried again by itself: when the cause is gone, nothing has to be restarted.
+              summary: "sealwatch works without its part store."
+              description: "Metrics are still served, but cards or runs may not work. sealwatch's page /-/ready says why."
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "fires: once for two replicas that cannot reach Slack, and for a start that hangs"

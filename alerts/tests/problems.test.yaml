@@ -2,11 +2,11 @@
 rule_files: [../problems.rules.yaml]
 evaluation_interval: 30s
 tests:
-  - name: "fires: a leader that hangs, with the words of the problem"
+  - name: "fires: a leader that hangs"
     interval: 30s
     input_series:
       - {
-          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader",severity="critical"}',
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader",severity="critical",alertname="VaultLeaderHangs"}',
           values: "1x20",
         }
       - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="hanging-leader"}', values: "1x20" }
@@ -17,36 +17,14 @@ tests:
           - exp_labels: { vault_cluster: prod, vault_node: vault-0, severity: critical, runbook: no-leader }
             exp_annotations:
               summary: "vault-0, the leader of prod, sends heartbeats but does not answer. No standby takes over by itself."
-              description: "Next: If two other nodes are unsealed, kill the process of vault-0 with SIGKILL: another node takes over within seconds. No step-down now: vault-0 would never answer it. No removal from raft now: vault-0 times out, but is not lost. No `peers.json` now: vault-0 hangs, but quorum holds."
-              runbook_url: "/runbooks/no-leader?cluster=prod"
-
-  - name: "fires: a leader that hangs, without the kill while that would do harm"
-    interval: 30s
-    input_series:
-      - {
-          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader",severity="critical"}',
-          values: "1x20",
-        }
-      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="hanging-leader"}', values: "1x20" }
-      - {
-          series: 'sealwatch_problem_advice_withheld{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader"}',
-          values: "1x20",
-        }
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: VaultLeaderHangs
-        exp_alerts:
-          - exp_labels: { vault_cluster: prod, vault_node: vault-0, severity: critical, runbook: no-leader }
-            exp_annotations:
-              summary: "vault-0, the leader of prod, sends heartbeats but does not answer. No standby takes over by itself."
-              description: "Next: The usual next step is not safe now: `sealwatch status` says why. No step-down now: vault-0 would never answer it. No removal from raft now: vault-0 times out, but is not lost. No `peers.json` now: vault-0 hangs, but quorum holds."
+              description: "See `sealwatch status` for the next step."
               runbook_url: "/runbooks/no-leader?cluster=prod"
 
   - name: "does not fire: for one look during an election"
     interval: 30s
     input_series:
       - {
-          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader"}',
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader",severity="critical",alertname="VaultLeaderHangs"}',
           values: "_ _ 1 stale",
         }
       - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="hanging-leader"}', values: "1x20" }
@@ -64,7 +42,7 @@ tests:
     interval: 30s
     input_series:
       - {
-          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="leader-writes-nothing"}',
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="leader-writes-nothing",severity="critical",alertname="VaultLeaderWritesNothing"}',
           values: "1x6 stale",
         }
       - {
@@ -85,7 +63,7 @@ tests:
     interval: 30s
     input_series:
       - {
-          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="leader-writes-nothing"}',
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="leader-writes-nothing",severity="critical",alertname="VaultLeaderWritesNothing"}',
           values: "1x6 stale",
         }
       - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="leader-writes-nothing"}', values: "1x20" }
@@ -96,15 +74,15 @@ tests:
     interval: 30s
     input_series:
       - {
-          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader",instance="a"}',
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader",severity="critical",alertname="VaultLeaderHangs",instance="a"}',
           values: "1x20",
         }
       - {
-          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader",instance="b"}',
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-0",problem="hanging-leader",severity="critical",alertname="VaultLeaderHangs",instance="b"}',
           values: "1x20",
         }
       - {
-          series: 'sealwatch_problem{vault_cluster="test",vault_node="vault-0",problem="hanging-leader",instance="a"}',
+          series: 'sealwatch_problem{vault_cluster="test",vault_node="vault-0",problem="hanging-leader",severity="critical",alertname="VaultLeaderHangs",instance="a"}',
           values: "1x20",
         }
     promql_expr_test:
@@ -117,7 +95,10 @@ tests:
   - name: "one node: a problem of the whole cluster has an empty node, which is no label"
     interval: 30s
     input_series:
-      - { series: 'sealwatch_problem{vault_cluster="prod",vault_node="",problem="hanging-leader"}', values: "1x20" }
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",vault_node="",problem="hanging-leader",severity="critical",alertname="VaultLeaderHangs"}',
+          values: "1x20",
+        }
     promql_expr_test:
       - expr: count by (vault_cluster, vault_node) (ALERTS{alertname="VaultLeaderHangs",alertstate="firing"})
         eval_time: 5m
@@ -127,10 +108,13 @@ tests:
   - name: "absent series: a page that cannot be judged ends after an hour, and a ticket stays"
     interval: 30s
     input_series:
-      - series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-2",problem="stale-node"}'
+      - series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-2",problem="stale-node",severity="critical",alertname="VaultNodeServesOldSecrets"}'
         values: "1x9 stale"
       - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="stale-node"}', values: "1x9 0x200" }
-      - { series: 'sealwatch_problem{vault_cluster="prod",problem="vote-without-node"}', values: "1x19 stale" }
+      - {
+          series: 'sealwatch_problem{vault_cluster="prod",problem="vote-without-node",severity="warning",alertname="VaultVoteWithoutNode"}',
+          values: "1x19 stale",
+        }
       - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="vote-without-node"}', values: "1x19 0x200" }
     promql_expr_test:
       - expr: count(ALERTS{alertname="VaultNodeServesOldSecrets",alertstate="firing"})
@@ -144,12 +128,12 @@ tests:
   - name: "fires: once for each failing mount, which keeps its alert while it cannot be judged"
     interval: 30s
     input_series:
-      - series: 'sealwatch_problem{vault_cluster="prod",mount="auth/kubernetes/",problem="mount-failing",instance="a"}'
+      - series: 'sealwatch_problem{vault_cluster="prod",mount="auth/kubernetes/",problem="mount-failing",severity="critical",alertname="VaultMountFailing",instance="a"}'
         values: "1x9 stale"
-      - series: 'sealwatch_problem{vault_cluster="prod",mount="auth/kubernetes/",problem="mount-failing",instance="b"}'
+      - series: 'sealwatch_problem{vault_cluster="prod",mount="auth/kubernetes/",problem="mount-failing",severity="critical",alertname="VaultMountFailing",instance="b"}'
         values: "1x9 stale"
       - {
-          series: 'sealwatch_problem{vault_cluster="prod",mount="database/",problem="mount-failing"}',
+          series: 'sealwatch_problem{vault_cluster="prod",mount="database/",problem="mount-failing",severity="critical",alertname="VaultMountFailing"}',
           values: "1x4 stale",
         }
       - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="mount-failing"}', values: "1x9 0x9 1x9" }
@@ -166,6 +150,27 @@ tests:
           - exp_labels: { vault_cluster: prod, mount: auth/kubernetes/, severity: critical, runbook: clients-failing }
             exp_annotations:
               summary: "Clients of prod fail at auth/kubernetes/: they keep trying, and nearly none succeeds."
-              description: "Next: Read the error that a client of auth/kubernetes/ gets. Then check what the mount depends on: its credentials, its backend, or its issuer. Do not restart a node for this."
+              description: "See `sealwatch status` for the next step."
               runbook_url: "/runbooks/clients-failing?cluster=prod&mount=auth%2Fkubernetes%2F"
       - { eval_time: 11m, alertname: VaultMountFailing }
+
+  - name: "does not fire: for a mount that failed only briefly before the problem became unknown, beside one that fires"
+    interval: 30s
+    input_series:
+      - series: 'sealwatch_problem{vault_cluster="prod",mount="a/",problem="mount-failing",severity="critical",alertname="VaultMountFailing"}'
+        values: "1x19 stale"
+      - series: 'sealwatch_problem{vault_cluster="prod",mount="b/",problem="mount-failing",severity="critical",alertname="VaultMountFailing"}'
+        values: "_x19 1 stale"
+      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="mount-failing"}', values: "1x19 0x20" }
+    promql_expr_test:
+      - { expr: count by (mount) (ALERTS), eval_time: 19m, exp_samples: [{ labels: '{mount="a/"}', value: 1 }] }
+
+  - name: "absent series: an alert without the label mount stays too, although its problem names one"
+    interval: 30s
+    input_series:
+      - series: 'sealwatch_problem{vault_cluster="prod",mount="a/",problem="clients-refused",severity="warning",alertname="VaultClientsRefused"}'
+        values: "1x39 stale"
+      - { series: 'sealwatch_problem_judged{vault_cluster="prod",problem="clients-refused"}', values: "1x39 0x20 1x5" }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: [{ labels: "{}", value: 1 }] }
+      - { expr: count(ALERTS), eval_time: 30m30s }

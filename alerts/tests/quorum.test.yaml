@@ -36,11 +36,8 @@ tests:
           - exp_labels:
               { severity: critical, runbook: lost-peer, vault_cluster: prod, vault_node: vault-2, raft_node_id: n2 }
             exp_annotations:
-              summary: "prod stops if it loses one more voter"
-              description: >-
-                Voter n2 (vault-2) is lost or unhealthy.
-                Healthy voters: 2 of 3; quorum: 2.
-                prod is up, but its failure tolerance is 0. Next: stop every planned restart and upgrade of it, then bring the same node back with its data; remove it from raft only when its machine is gone for good.
+              summary: "prod is up, but one more failure takes it down."
+              description: "vault-2 is lost or unhealthy."
               runbook_url: "https://sealwatch.example.org/runbooks/lost-peer?cluster=prod&node=vault-2"
 
   - name: "fires: once for each of two lost voters of five"
@@ -87,11 +84,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, runbook: diagnose, vault_cluster: prod, raft_node_id: n9 }
             exp_annotations:
-              summary: "prod stops if it loses one more voter"
-              description: >-
-                Voter n9 is lost or unhealthy.
-                Healthy voters: unknown of unknown; quorum: unknown.
-                prod is up, but its failure tolerance is 0. Next: stop every planned restart and upgrade of it, then bring the same node back with its data; remove it from raft only when its machine is gone for good.
+              summary: "prod is up, but one more failure takes it down."
+              description: "n9 is lost or unhealthy."
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod"
 
   - name: "does not fire: healthy clusters of three and of four"

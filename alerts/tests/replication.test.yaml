@@ -16,13 +16,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, vault_cluster: prod, replication: dr, runbook: replication-dr }
             exp_annotations:
-              summary: >-
-                prod gets nothing from its dr primary: a failover now loses what was written since.
-              description: >-
-                This secondary is not connected, or has stopped replicating. Next: run `vault read
-                sys/replication/dr/status` on both sides. See that the other side has an active node, and that its
-                cluster port (8201) can be reached without a proxy that terminates TLS. Revoke a secondary that is gone for
-                good. Do not promote a secondary while its primary is up.
+              summary: "The dr replication of prod is interrupted."
+              description: "A primary and a secondary are not connected, so a failover now loses what was written since."
               runbook_url: "https://sealwatch.example.org/runbooks/replication-dr?cluster=prod&replication=dr"
 
   - name: "fires: a primary misses one of two secondaries"
@@ -38,13 +33,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, vault_cluster: prod, replication: dr, runbook: replication-dr }
             exp_annotations:
-              summary: >-
-                prod does not reach 1 of its dr secondaries: a failover now loses what was written since.
-              description: >-
-                A secondary that was given an activation token counts until it is revoked, even if it never joined.
-                Next: run `vault read sys/replication/dr/status` on both sides. See that the other side has an active
-                node, and that its cluster port (8201) can be reached without a proxy that terminates TLS. Revoke a secondary
-                that is gone for good. Do not promote a secondary while its primary is up.
+              summary: "The dr replication of prod is interrupted."
+              description: "A primary and a secondary are not connected, so a failover now loses what was written since."
               runbook_url: "https://sealwatch.example.org/runbooks/replication-dr?cluster=prod&replication=dr"
 
   - name: "fires: a secondary that is connected and idle"
@@ -75,13 +65,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, vault_cluster: prod, replication: dr, runbook: replication-dr }
             exp_annotations:
-              summary: >-
-                prod does not catch up with its dr primary: a failover now loses recent writes.
-              description: >-
-                It does not follow the primary's writes as they happen. The first copy of a large cluster can take this
-                long. Next: run `vault read sys/replication/dr/status` on prod a few times. If its state keeps changing
-                between merkle-diff and merkle-sync, look for errors of replication in its log, and at the write load
-                and `logshipper_buffer_length` of the primary.
+              summary: "prod does not catch up with its dr primary."
+              description: "A failover now loses recent writes. The first copy of a large cluster can take this long."
               runbook_url: "https://sealwatch.example.org/runbooks/replication-dr?cluster=prod&replication=dr"
 
   - name: "does not fire: an election at the primary, and the catch-up after it"

@@ -19,10 +19,7 @@ tests:
             exp_annotations:
               summary: >-
                 A run of lost-peer on prod waits for an approval or a decision that has not come.
-              description: >-
-                A run holds the cluster's lock, and other runs that need it must wait. Next: open the run from
-                sealwatch's web UI or from its card in Slack. Approve or answer it, retry a gate that has expired, or
-                abort the run if it is no longer needed.
+              description: "The run may hold the cluster's lock, so that other runs must wait. sealwatch's web UI lists the open runs."
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "fires: a question has no answer"
@@ -39,9 +36,7 @@ tests:
             exp_annotations:
               summary: >-
                 A run of lost-peer on prod waits for an approval or a decision that has not come.
-              description: >-
-                Next: open the run from sealwatch's web UI or from its card in Slack. Approve or answer it, retry a
-                gate that has expired, or abort the run if it is no longer needed.
+              description: "The run may hold the cluster's lock, so that other runs must wait. sealwatch's web UI lists the open runs."
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "fires: the outcome of a call is unknown"
@@ -60,10 +55,7 @@ tests:
             exp_annotations:
               summary: >-
                 sealwatch began a change on prod and cannot tell whether it took effect.
-              description: >-
-                The run waits for an approver, and keeps the cluster's lock if it has it. Next: open the run from
-                sealwatch's web UI or from its card in Slack; it names the call and what is known. Look at the cluster
-                itself, and then mark the call as done or retry it. Do not repeat it by hand before that.
+              description: "The cluster may be half changed, and the run waits for an approver. The run's page names the call and what is known."
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "does not fire: hours of manual work, with gates between"

@@ -14,10 +14,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, schedule: weekly }
             exp_annotations:
-              summary: "sealwatch skipped a start of schedule weekly"
-              description: >-
-                Schedule weekly did not start a run that was due: its last run is still open, or sealwatch was down or could not start it in time. This resolves at its next start, or after a day.
-                Next: the web UI lists the open runs; finish or abort that of the schedule. If there is none, sealwatch's log says which start was missed. Start the runbook by hand if it is still needed.
+              summary: "sealwatch skipped a start of the schedule weekly."
+              description: "Its last run was still open, or sealwatch could not start it in time. The alert resolves at the next start, or after a day."
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "fires: once for two replicas"

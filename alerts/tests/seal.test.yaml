@@ -2,7 +2,7 @@ rule_files: [../seal.rules.yaml]
 evaluation_interval: 30s
 
 tests:
-  - name: "fires: one of three nodes stays sealed for a minute, with what a woken person needs in its text"
+  - name: "fires: one of three nodes stays sealed for a minute"
     interval: 30s
     external_labels: { sealwatch_url: "https://sealwatch.example.org" }
     input_series:
@@ -21,12 +21,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, runbook: sealed-node, vault_cluster: prod, vault_node: vault-2 }
             exp_annotations:
-              summary: "vault-2 of prod is sealed"
-              description: >-
-                vault-2 runs but serves no requests: it is sealed.
-                Seal: shamir.
-                Key shares given: 1 of 3.
-                Next: open the runbook before you restart anything. With auto-unseal the cause is usually the KMS, and a restart then seals a working node too; with shamir, holders of key shares are needed.
+              summary: "vault-2 of prod is sealed: it serves no request and cannot take over."
+              description: "The node may have been sealed on purpose. `sealwatch status` says whether to unseal it."
               runbook_url: "https://sealwatch.example.org/runbooks/sealed-node?cluster=prod&node=vault-2"
 
   - name: "fires: once, when two replicas of sealwatch both see the sealed node"
@@ -226,83 +222,3 @@ tests:
         eval_time: 62m
         exp_samples: [{ labels: "{}", value: 1 }]
       - { expr: 'count(ALERTS{alertname="VaultNodeSealed",alertstate="firing"})', eval_time: 64m }
-
-  - name: "fires: after a seal on purpose, and forbids unsealing"
-    interval: 30s
-    input_series:
-      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-2"}', values: "1x20" }
-      - series: 'sealwatch_operation_start_timestamp_seconds{vault_cluster="prod",run="run-1",operation="seal"}'
-        values: "53045x20"
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: VaultNodeSealed
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: sealed-node, vault_cluster: prod, vault_node: vault-2 }
-            exp_annotations:
-              summary: "prod was sealed on purpose at 1970-01-01 14:44 UTC (run-1). Do not unseal."
-              description: >-
-                vault-2 runs but serves no requests: it is sealed.
-                Seal: unknown, it does not answer now.
-                Key shares given: unknown of unknown.
-                Next: Do not unseal. Do not start or restart a node with auto-unseal. When the incident is over, lift the seal with reopen-after-seal.
-              runbook_url: "/runbooks/sealed-node?cluster=prod&node=vault-2"
-
-  - name: "fires: as usual if another node was sealed on purpose"
-    interval: 30s
-    input_series:
-      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-2"}', values: "1x20" }
-      - series: 'sealwatch_operation_start_timestamp_seconds{vault_cluster="prod",run="run-1",operation="seal",vault_node="vault-1"}'
-        values: "53045x20"
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: VaultNodeSealed
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: sealed-node, vault_cluster: prod, vault_node: vault-2 }
-            exp_annotations:
-              summary: "vault-2 of prod is sealed"
-              description: >-
-                vault-2 runs but serves no requests: it is sealed.
-                Seal: unknown, it does not answer now.
-                Key shares given: unknown of unknown.
-                Next: open the runbook before you restart anything. With auto-unseal the cause is usually the KMS, and a restart then seals a working node too; with shamir, holders of key shares are needed.
-              runbook_url: "/runbooks/sealed-node?cluster=prod&node=vault-2"
-
-  - name: "fires: while it is being reopened"
-    interval: 30s
-    input_series:
-      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-2"}', values: "1x20" }
-      - series: 'sealwatch_operation_start_timestamp_seconds{vault_cluster="prod",run="run-1",operation="reopen",vault_node="vault-2"}'
-        values: "53045x20"
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: VaultNodeSealed
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: sealed-node, vault_cluster: prod, vault_node: vault-2 }
-            exp_annotations:
-              summary: "vault-2 was sealed on purpose, and run-1 is reopening it."
-              description: >-
-                vault-2 runs but serves no requests: it is sealed.
-                Seal: unknown, it does not answer now.
-                Key shares given: unknown of unknown.
-                Next: Unseal only when run-1 asks for it.
-              runbook_url: "/runbooks/sealed-node?cluster=prod&node=vault-2"
-
-  - name: "fires: during an upgrade, and names its run"
-    interval: 30s
-    input_series:
-      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-2"}', values: "1x20" }
-      - series: 'sealwatch_operation_start_timestamp_seconds{vault_cluster="prod",run="run-1",operation="upgrade"}'
-        values: "53045x20"
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: VaultNodeSealed
-        exp_alerts:
-          - exp_labels: { severity: critical, runbook: sealed-node, vault_cluster: prod, vault_node: vault-2 }
-            exp_annotations:
-              summary: "Upgrade in progress (run-1). vault-2 of prod is sealed"
-              description: >-
-                vault-2 runs but serves no requests: it is sealed.
-                Seal: unknown, it does not answer now.
-                Key shares given: unknown of unknown.
-                Next: open the runbook before you restart anything. With auto-unseal the cause is usually the KMS, and a restart then seals a working node too; with shamir, holders of key shares are needed.
-              runbook_url: "/runbooks/sealed-node?cluster=prod&node=vault-2"

@@ -15,8 +15,7 @@ tests:
           - exp_labels: { severity: warning, vault_cluster: prod, prefix: secret/shop/, runbook: diagnose }
             exp_annotations:
               summary: Secrets in secret/shop/ (prod) are overdue for rotation.
-              description: >-
-                They still work. Next: list them with `sealwatch expiry prod`, and have their owners rotate them.
+              description: "They still work. `sealwatch expiry prod` lists them."
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultSecretsOverdue"
 
   - name: "does not fire: a prefix that cannot be read"

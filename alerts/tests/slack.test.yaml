@@ -14,10 +14,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: "sealwatch cannot bring its messages in Slack up to date"
-              description: >-
-                Messages wait for Slack: alerts get no card, and approvers are not asked. Nothing is lost, and the terminal and the web UI work.
-                Next: type `/vault status`, which names a channel or a token that Slack refuses, or run sealwatch slack check.
+              summary: "sealwatch cannot bring its messages in Slack up to date."
+              description: "Alerts get no card, and approvers are not asked. `sealwatch slack check` names a channel or a token that Slack refuses."
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "fires: once for two replicas, of which one sees only the last repeat of the alert that waits"
@@ -92,10 +90,7 @@ tests:
             exp_annotations:
               summary: >-
                 sealwatch has no connection to Slack: its buttons and commands do nothing there.
-              description: >-
-                Gates cannot be approved in Slack, and cards may be missing. Runs go on, and the terminal and the web
-                UI work. Next: open /-/ready of sealwatch, which says why, or run sealwatch slack check. It connects
-                again by itself, also with a token that was replaced in its file.
+              description: "Gates cannot be approved in Slack, but the terminal and the web UI work. `sealwatch slack check` says why."
               runbook_url: "https://sealwatch.example.org/"
 
   - name: "fires: only for the connection, though messages wait because of it"

@@ -16,11 +16,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, runbook: diagnose, vault_cluster: prod, problem: too-few-voters }
             exp_annotations:
-              summary: >-
-                prod had the critical problem too-few-voters, and sealwatch can no longer tell whether it is over.
-              description: >-
-                Its alert has resolved, but that does not mean that it was fixed. Next: run `sealwatch doctor`, which says what
-                sealwatch cannot read and why. Usually its token has expired, or the cluster has no leader.
+              summary: "sealwatch can no longer tell whether the critical problem too-few-voters of prod is over."
+              description: "Its alert has resolved, but it may not be fixed. `sealwatch doctor` says what sealwatch cannot read."
               runbook_url: "https://sealwatch.example.org/runbooks/diagnose?cluster=prod&alert=VaultProblemUnconfirmed"
     promql_expr_test:
       - expr: count(ALERTS{alertname="VaultProblemUnconfirmed",alertstate="firing"})

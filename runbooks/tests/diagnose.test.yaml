@@ -61,7 +61,7 @@ tests:
       outcome: aborted
       says:
         - cannot confirm or rule out this alert
-        - Do what the description of `VaultKeyringOld` says after "Next:"
+        - Fix what `VaultKeyringOld` reports
 
   - name: a critical problem goes first, and its end does not end the alert
     inputs: { alert: VaultDiskFull }

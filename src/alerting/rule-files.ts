@@ -28,9 +28,16 @@ const Rule = z.object({
   labels: z.object({ severity: z.enum(SEVERITIES), runbook: z.string().optional() }),
   annotations: z.object({ summary: z.string(), description: z.string() }),
 });
-const Groups = z.object({ groups: z.array(z.object({ rules: z.array(Rule) })) });
+const RecordingRule = z.object({ record: z.string(), expr: z.string() });
+const Groups = z.object({ groups: z.array(z.object({ rules: z.array(z.union([Rule, RecordingRule])) })) });
 
-export type Rule = z.infer<typeof Rule> & { readonly thresholds: readonly Threshold[] };
+export type RecordingRule = z.infer<typeof RecordingRule>;
+
+/** An alert rule, with the recording rules and the thresholds that it depends on. */
+export type Rule = z.infer<typeof Rule> & {
+  readonly records: readonly RecordingRule[];
+  readonly thresholds: readonly Threshold[];
+};
 
 /** The rule files that sealwatch ships, in the order of their names. */
 export async function shippedRuleFiles(): Promise<readonly RuleFile[]> {
@@ -41,7 +48,13 @@ export async function shippedRuleFiles(): Promise<readonly RuleFile[]> {
 
 export function rulesOf({ text }: RuleFile): readonly Rule[] {
   const rules = Groups.parse(parse(text)).groups.flatMap((group) => group.rules);
-  return rules.map((rule) => ({ ...rule, thresholds: thresholdsOf(rule.expr) }));
+  const recorded = rules.filter((rule) => "record" in rule);
+  return rules
+    .filter((rule) => "alert" in rule)
+    .map((rule) => {
+      const records = recorded.filter(({ record }) => rule.expr.includes(record));
+      return { ...rule, records, thresholds: thresholdsOf([...records, rule].map(({ expr }) => expr).join("\n")) };
+    });
 }
 
 /** A threshold that an expression uses twice is listed once. */

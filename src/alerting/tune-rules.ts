@@ -56,7 +56,7 @@ export function unknownNames(files: readonly RuleFile[], { thresholds = {}, aler
 }
 
 function isRule(node: unknown): boolean {
-  return isMap(node) && node.has("alert");
+  return isMap(node) && node.has("expr");
 }
 
 function tuneGroup(group: YAMLMap, { speed = 1 }: Tuning): void {
@@ -73,6 +73,7 @@ function tuneRule(rule: YAMLMap, { thresholds = {}, alerts = {}, speed = 1, exte
     .replaceAll(TIMES, (time) => faster(time, speed, SHORTEST_RANGE_MS))
     .replaceAll(SUBQUERY_STEPS, (time) => faster(time, speed, SHORTEST_FOR_MS));
   rule.set("expr", expr);
+  if (rule.has("record")) return visit.SKIP;
   rule.set("for", faster(wait, speed, SHORTEST_FOR_MS));
   if (severity !== undefined) rule.setIn(["labels", "severity"], severity);
   if (externalUrl !== undefined) setLinkBase(rule, externalUrl);

@@ -48,7 +48,7 @@ export const demoRules: readonly DemoRule[] = [
     alert: "VaultNoActiveNode",
     severity: "critical",
     runbook: "no-leader",
-    summary: (labels) => `${labels["vault_cluster"]} has no leader: all requests fail.`,
+    summary: (labels) => `sealwatch finds no active node in ${labels["vault_cluster"]}.`,
     firing: (samples) => labelsOf(samples, "sealwatch_cluster_active_nodes", (value) => value === 0),
   },
   {
@@ -63,7 +63,8 @@ export const demoRules: readonly DemoRule[] = [
     alert: "VaultBackupStale",
     severity: "warning",
     runbook: "stale-backup",
-    summary: (labels) => `${labels["vault_cluster"]} has no recent backup from its backup job.`,
+    summary: (labels) =>
+      `${labels["vault_cluster"]} has no recent backup from its backup job at ${labels["destination"]}.`,
     firing: (samples) => clustersWith(samples, "stale-backup").map((labels) => ({ ...labels, destination: "demo" })),
   },
   {
@@ -77,7 +78,7 @@ export const demoRules: readonly DemoRule[] = [
     alert: "VaultLeasesMany",
     severity: "warning",
     runbook: "lease-explosion",
-    summary: (labels) => `${labels["vault_cluster"]} holds very many leases.`,
+    summary: (labels) => `${labels["vault_cluster"]} has very many leases.`,
     firing: (samples) => labelsOf(samples, "sealwatch_leases", (value) => value > 50_000),
   },
   {

@@ -4,6 +4,9 @@ import { HANDWRITTEN_ALERTS } from "./problem-alerts.ts";
 /** Prettier checks the example too, and breaks a longer line. */
 const LINE_WIDTH = 120;
 
+/** A long list of alerts is divided among several rules, so that no line has more than 200 characters. */
+const SOURCES_OF_A_RULE = /\w.{0,174}(?=\||$)/gu;
+
 const INHIBITIONS =
   "  # From the problems, by `npm run generate`: a cause silences the alerts that are only its consequence.";
 
@@ -31,12 +34,14 @@ export function withInhibitions(example: string, problems: readonly Problem[]): 
     }),
   );
   const groups = Map.groupBy(pairs, ({ target, equal }) => `${target} ${equal}`);
-  const rules = [...groups.values()].map((group) => {
+  const rules = [...groups.values()].flatMap((group) => {
     const sources = [...new Set(group.map(({ source }) => source))].toSorted().join("|");
     const [{ target, equal } = { target: "", equal: "" }] = group;
-    return `${sourceLines(`alertname =~ "${sources}"`)}
+    return (sources.match(SOURCES_OF_A_RULE) ?? []).map(
+      (some) => `${sourceLines(`alertname =~ "${some}"`)}
     target_matchers: [alertname = "${target}", vault_cluster != ""]
-    equal: [${equal}]`;
+    equal: [${equal}]`,
+    );
   });
   return `${byHand.trimEnd()}\n${[INHIBITIONS, ...rules].join("\n")}\n`;
 }

@@ -58,7 +58,12 @@ To see alerts fire on a test cluster, \`--speed 60\` divides every \`for\`, rang
 
 function alertRow({ alert, for: wait, labels, annotations }: Rule): readonly string[] {
   const runbooks = (labels.runbook ?? "").split(/\{\{.*?\}\}/u).filter((id) => id !== "");
-  return [`\`${alert}\``, wait, runbooks.join(" or "), stripTemplate(annotations.summary)];
+  return [
+    `\`${alert}\``,
+    wait,
+    runbooks.join(" or "),
+    stripTemplate(`${annotations.summary} ${annotations.description}`),
+  ];
 }
 
 function thresholdRows(rules: readonly Rule[]): readonly (readonly string[])[] {

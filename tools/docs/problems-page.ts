@@ -10,7 +10,7 @@ export function problemsPage(problems: readonly Problem[]): string {
 # Problems
 
 What sealwatch can find wrong with a cluster. Each problem has one sentence, which is the same in \`sealwatch status\`,
-\`sealwatch doctor\`, the alerts, Slack, the web UI and the runbooks. \`sealwatch_problem{problem="NAME"}\` is 1 while
+\`sealwatch doctor\`, Slack, the web UI and the runbooks. \`sealwatch_problem{problem="NAME"}\` is 1 while
 the problem lasts. If sealwatch cannot check for it, because there is no leader or its token lacks a permission, the
 problem is *unknown* and \`sealwatch_problem_judged\` is 0.
 

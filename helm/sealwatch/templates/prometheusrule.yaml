@@ -25,12 +25,14 @@
         {{- $number := toJson $value | trimAll "\"" }}
         {{- $_ := set $rule "expr" (regexReplaceAllLiteral (print "\\d[\\d.]*" (regexQuoteMeta $mark)) $rule.expr (print $number $mark)) }}
       {{- end }}
-      {{- $_ := set $rule "labels" (merge $rule.labels $labels) }}
-      {{- with $linkBase }}
-        {{- $label := "$externalLabels.sealwatch_url" }}
-        {{- $_ := set $rule.annotations "runbook_url" (replace $label (printf "or %s %q" $label .) $rule.annotations.runbook_url) }}
+      {{- if $rule.alert }}
+        {{- $_ := set $rule "labels" (merge $rule.labels $labels) }}
+        {{- with $linkBase }}
+          {{- $label := "$externalLabels.sealwatch_url" }}
+          {{- $_ := set $rule.annotations "runbook_url" (replace $label (printf "or %s %q" $label .) $rule.annotations.runbook_url) }}
+        {{- end }}
       {{- end }}
-      {{- $change := get $changes $rule.alert | default dict }}
+      {{- $change := get $changes (default "" $rule.alert) | default dict }}
       {{- with $change.for }}{{ $_ := set $rule "for" . }}{{ end }}
       {{- with $change.severity }}{{ $_ := set $rule.labels "severity" . }}{{ end }}
       {{- if dig "enabled" true $change }}{{ $rules = append $rules $rule }}{{ end }}

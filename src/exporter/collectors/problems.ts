@@ -2,7 +2,6 @@ import { createDiagnosis, DIAGNOSIS_NATIVE, DIAGNOSIS_POLICY, type Diagnosis } f
 import type { Operation, Operations } from "../../diagnosis/facts/operations.ts";
 import { sealsInForce } from "../../diagnosis/evaluation/intentional-seal.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
-import { isExplained } from "../../diagnosis/advice/run-in-charge.ts";
 import { FEATURES } from "../../features/index.ts";
 import { AUDIT_LOG_FAMILIES, auditLogFamilies } from "../audit-log-families.ts";
 import { CLIENT_FAMILIES, clientFamilies } from "../client-families.ts";
@@ -13,18 +12,13 @@ import { PROCESS_FAMILIES, processFamilies } from "../process-families.ts";
 
 const problem = gauge(
   "sealwatch_problem",
-  "1 for each problem that the cluster has now; one that is only the consequence of another is left out. vault_node is empty when it is the whole cluster's, and only a mount's problem has mount. docs/reference/problems.md says what each is.",
-  ["problem", "vault_node", "severity", "mount"],
+  "1 for each problem that the cluster has now; one that is only the consequence of another is left out. vault_node is empty when it is the whole cluster's, and only a mount's problem has mount. alertname names the problem's alert, if it has one. docs/reference/problems.md says what each is.",
+  ["problem", "vault_node", "severity", "mount", "alertname"],
 );
 const evaluated = gauge(
   "sealwatch_problem_judged",
   "1 if enough is known to say whether the cluster has this problem, 0 if not: without it a missing sealwatch_problem says nothing.",
   ["problem"],
-);
-const withheld = gauge(
-  "sealwatch_problem_advice_withheld",
-  "1 for each problem whose usual advice, such as a restart, would do harm now, or would work against a run in charge. The alerts then leave that advice out.",
-  ["problem", "vault_node"],
 );
 
 const operation = gauge(
@@ -42,7 +36,6 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
     families: [
       problem,
       evaluated,
-      withheld,
       operation,
       namespaceSealed,
       ...OUTCOME_FAMILIES,
@@ -62,8 +55,14 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
       return [
         withSamples(
           problem,
-          problems.map(({ name, node, mount, severity }) => ({
-            labels: { problem: name, vault_node: node ?? "", severity, ...(mount && { mount }) },
+          problems.map(({ name, node, mount, severity, alert }) => ({
+            labels: {
+              problem: name,
+              vault_node: node ?? "",
+              severity,
+              ...(mount && { mount }),
+              ...(alert && { alertname: alert }),
+            },
             value: 1,
           })),
         ),
@@ -73,12 +72,6 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
             labels: { problem: name },
             value: Number(unknown.every((each) => each.name !== name)),
           })),
-        ),
-        withSamples(
-          withheld,
-          problems
-            .filter((found) => found.isWithheld === true || isExplained(evaluation, found))
-            .map(({ name, node }) => ({ labels: { problem: name, vault_node: node ?? "" }, value: 1 })),
         ),
         withSamples(operation, operationSamples(evaluation.operations)),
         namespaceFamily(evaluation.namespaces),

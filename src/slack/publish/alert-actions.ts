@@ -9,7 +9,7 @@ import { CLIENTS_RUNBOOK, hasChanges } from "../render/changes.ts";
 import type { MatchAlert } from "./match-alert.ts";
 
 export type AlertActionReader = (group: AlertGroup) => Promise<
-  Pick<AlertCard, "next" | "recovery" | "changesOf"> & {
+  Pick<AlertCard, "cause" | "next" | "recovery" | "changesOf"> & {
     /** `next` without log text. */
     readonly plainNext?: AlertCard["next"];
     readonly againAt?: Timestamp;
@@ -47,9 +47,10 @@ export function createAlertActionReader(
     const view = await insight.cluster(cluster);
     const againAt = clock.now() + REFRESH_MS;
     if (view === undefined || clock.now() - view.at > STALE_MS) return { againAt };
-    const { next, recovery } = select(view);
+    const { cause, next, recovery } = select(view);
     const plainNext = select(insight.withoutLogs(view)).next;
     return {
+      cause,
       next,
       plainNext,
       recovery: match(group, recovery) && recovery,

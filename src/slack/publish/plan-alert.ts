@@ -109,7 +109,7 @@ type AlertRenderInput = {
 };
 
 /** `plain` is `next` without log text. */
-type Intent = Pick<AlertCard, "notices" | "reopens" | "next" | "recovery" | "changesOf" | "related"> & {
+type Intent = Pick<AlertCard, "notices" | "reopens" | "cause" | "next" | "recovery" | "changesOf" | "related"> & {
   readonly plain: AlertCard["next"];
 };
 

@@ -33,7 +33,7 @@ const SHOWN_PAGES = 3;
 const SUMMARY = 400;
 const DESCRIPTION = 1000;
 
-/** This runbook has no steps for a specific alert, so the card must show the alert's own next step. */
+/** This runbook has no steps for a specific alert, so the card shows the alert's description. */
 const GENERAL_RUNBOOK = "diagnose";
 
 export type { AlertCard };
@@ -65,6 +65,7 @@ export function alertCard(card: AlertCard): Content {
     section(`${describeState(group, state, muting)}\n${describeLocation(group)}`),
     ...relatedBlocks(card),
     ...nodeBlocks(group, muting),
+    ...causeTexts(card).map(section),
     ...advice.map(section),
     ...silenceStatusBlocks(muting),
     ...doubts(group).map(section),
@@ -234,6 +235,11 @@ function nodeText(node: string | undefined, alerts: readonly SignedAlert[], name
   const more = alerts.length - lines.length;
   const title = named ? [node === undefined ? "*not specific to a node*" : bold(node)] : [];
   return [...title, ...lines, ...(more > 0 ? [`_and ${more} more_`] : [])].join("\n");
+}
+
+function causeTexts({ cause, group }: AlertCard): readonly string[] {
+  const isShown = group.alerts.some(({ annotations }) => alertText(annotations, "summary") === cause);
+  return cause === undefined || isShown ? [] : [`:mag: ${line(cause, SUMMARY)}`];
 }
 
 /** A run in the card's own thread already shows the step. */

@@ -28,6 +28,8 @@ export type AlertCard = {
    * runbooks.
    */
   readonly reopens?: boolean;
+  /** What the diagnosis has found, if the alert states only a symptom. */
+  readonly cause?: string | undefined;
   readonly next?: NextAction | undefined;
   /** The runbook that leads to `next`, if `next` is a recovery step. It replaces the alert's own runbook. */
   readonly recovery?: string | undefined;

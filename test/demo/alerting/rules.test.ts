@@ -65,13 +65,17 @@ describe("demoRules", () => {
     expect(firing.map((labels) => labels["vault_node"])).toEqual(nodes);
   });
 
-  it.each(demoRules)("$alert has the labels and the first sentence of the shipped alert", async (rule) => {
+  it.each(demoRules)("$alert has the labels and the summary of the shipped alert", async (rule) => {
     const { alert, severity, runbook, summary } = rule;
     const shipped = (await shippedRuleFiles()).flatMap(rulesOf).find((each) => each.alert === alert);
-    const says = summary({ vault_cluster: "{{ $labels.vault_cluster }}", vault_node: "{{ $labels.vault_node }}" });
+    const says = summary({
+      vault_cluster: "{{ $labels.vault_cluster }}",
+      vault_node: "{{ $labels.vault_node }}",
+      destination: "{{ $labels.destination }}",
+    });
 
     expect(shipped?.labels).toMatchObject({ severity, runbook: expect.stringContaining(runbook) });
-    expect(JSON.stringify(shipped).replaceAll("$found.Labels", "$labels")).toContain(says);
+    expect(shipped?.annotations.summary.replace("{{ $value | humanize }}", "very many")).toBe(says);
   });
 });
 

@@ -4,14 +4,12 @@ import { clusterNextStep } from "../../../src/actions/checks/cluster-next-step.t
 import { clusterProblems } from "../../../src/actions/checks/cluster-problems.ts";
 import { clusterRemedy } from "../../../src/actions/checks/cluster-remedy.ts";
 import { reportProblems } from "../../../src/cli/doctor/rule.ts";
-import type { Diagnosis } from "../../../src/diagnosis/diagnosis.ts";
 import type { Evaluation } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { EXPLAINED_BY_OUTAGES, EXPLAINED_BY_RESTARTS } from "../../../src/diagnosis/evaluation/explained-problems.ts";
 import type { Operations } from "../../../src/diagnosis/facts/operations.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import type { RunInCharge } from "../../../src/diagnosis/advice/recorded-run.ts";
 import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
-import { createProblemsCollector } from "../../../src/exporter/collectors/problems.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
 import { recoveryTitle } from "../../support/shipped-wording.ts";
 import { pattern } from "../../support/text-matchers.ts";
@@ -122,17 +120,6 @@ it.each<Partial<RunInCharge>>([
 
   expect(status).toMatch(pattern`Turn the key[^]*${recoveryTitle("start", { nodes: ["vault-2"] })}`);
   expect(await clusterNextStep.read(contextOf("run-8", evaluation), {})).toMatchObject(step);
-});
-
-it("has the pager's alerts leave out the advice that the run replaces", async () => {
-  const withheldAt = async (evaluation: Evaluation) => {
-    const collector = createProblemsCollector({ poll: async () => evaluation } as unknown as Diagnosis);
-    const families = await collector.collect({} as Parameters<typeof collector.collect>[0]);
-    return JSON.stringify(families.find(({ name }) => name === "sealwatch_problem_advice_withheld")?.samples);
-  };
-
-  expect(await withheldAt(evaluateSketch(ONE_STOPPED))).not.toContain("stopped-node");
-  expect(await withheldAt(during(ONE_STOPPED))).toContain("stopped-node");
 });
 
 it("names the run on a healthy cluster, which has no next step", async () => {

@@ -5,7 +5,6 @@ import { evaluateCluster } from "../../../src/diagnosis/evaluation/evaluate.ts";
 import { fill } from "../../../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
-import { createProblemsCollector } from "../../../src/exporter/collectors/problems.ts";
 import { certificate, evaluateSketch, member, NOW, buildClusterState } from "../cluster-state.ts";
 
 /** The remedies that a text advises, recognised by its wording alone. The most dangerous first. */
@@ -84,18 +83,6 @@ describe("advice that would do harm", () => {
     ],
   ])("gives way to the reason: %s", (name, sketch, helps) => {
     expect(helpsOf(name, sketch)).toEqual(helps);
-  });
-
-  it("is named in a series, by which the alerts leave it out too", async () => {
-    const withheldAt = async (sketch) => {
-      const families = await createProblemsCollector({ poll: async () => evaluateSketch(sketch) }).collect({});
-      return families.find(({ name }) => name === "sealwatch_problem_advice_withheld").samples;
-    };
-
-    expect(await withheldAt(HANGS)).toEqual([]);
-    expect(await withheldAt({ ...HANGS, facts: disabledKey })).toEqual([
-      { labels: { problem: "hanging-leader", vault_node: "vault-0" }, value: 1 },
-    ]);
   });
 
   it("stands when nothing else forbids it", () => {

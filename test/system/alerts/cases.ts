@@ -72,8 +72,8 @@ export function promtoolCases(rule: Rule, example: Example, rulesFile: string): 
   return { rule_files: [rulesFile], evaluation_interval: interval, tests };
 }
 
-function fixtureOf({ alert, expr, for: wait }: Rule, example: Example): RuleFixture {
-  const code = expr.replaceAll(/#.*/gu, "");
+function fixtureOf({ alert, expr, for: wait, records }: Rule, example: Example): RuleFixture {
+  const code = [...records.map((record) => record.expr), expr].join("\n").replaceAll(/#.*/gu, "");
   const secondsOf = (pattern: RegExp): number[] =>
     [...code.matchAll(pattern)].map(([, time = ""]) => (parseDuration(time) ?? 0) / 1000);
   const ranges = secondsOf(/\[(\w+)[\]:]/gu);

@@ -22,7 +22,7 @@ const rules = (await shippedRuleFiles()).flatMap(rulesOf);
 async function play(rule: Rule, example: Example, tool: Tool = "promtool"): Promise<string> {
   await using directory = await temporaryDirectory();
   const { alert, expr, labels } = rule;
-  const groups = [{ name: alert, rules: [{ alert, expr, for: rule.for, labels }] }];
+  const groups = [{ name: alert, rules: [...rule.records, { alert, expr, for: rule.for, labels }] }];
   await writeFile(join(directory.path, "rules.json"), JSON.stringify({ groups }));
   await writeFile(join(directory.path, "cases.json"), JSON.stringify(promtoolCases(rule, example, "rules.json")));
   return await new Promise((resolve) => {

@@ -103,7 +103,7 @@ async function startReplica(directory: string, pair: readonly RunningAlertmanage
     // A scrape that times out must not resolve the alert.
     expr: "max(max_over_time(trouble[1h])) == 1",
     labels,
-    annotations: { summary, description: "Next: look.", runbook_url: "{{ $externalLabels.sealwatch_url }}/" },
+    annotations: { summary, description: "It is a test.", runbook_url: "{{ $externalLabels.sealwatch_url }}/" },
   }));
   await writeFile(join(home, "test.rules.yaml"), JSON.stringify({ groups: [{ name: "test", rules }] }));
   const text = (await readFile(`${ALERTS}prometheus.example.yaml`, "utf8"))

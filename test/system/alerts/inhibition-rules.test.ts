@@ -1,11 +1,12 @@
 import { readFile } from "node:fs/promises";
 import { describe, expect, it } from "@jest/globals";
 import { parse } from "yaml";
-import { ALERTS, readRules, SUBJECTS } from "./read-alerts.ts";
+import { rulesOf, shippedRuleFiles } from "../../../src/alerting/rule-files.ts";
+import { ALERTS } from "./read-alerts.ts";
 
 type Inhibition = { source_matchers: string[]; target_matchers: string[]; equal: string[] };
 
-const rules = new Map((await Promise.all(SUBJECTS.map(readRules))).flat().map((rule) => [rule.alert, rule]));
+const rules = new Map((await shippedRuleFiles()).flatMap(rulesOf).map((rule) => [rule.alert, rule]));
 const example = parse(await readFile(`${ALERTS}alertmanager.example.yaml`, "utf8")) as { inhibit_rules: Inhibition[] };
 
 /** Every inhibition lists its alerts by name, in its first matcher. */
@@ -17,9 +18,11 @@ const pairs = example.inhibit_rules.flatMap(({ source_matchers: sources, target_
   namesIn(sources).flatMap((source) => namesIn(targets).map((target) => ({ source, target, equal }))),
 );
 
-/** The labels by which an alert's expression aggregates. */
+/** The labels by which an alert's expression aggregates, or else its recording rules. */
 function labelsOf(alert: string): readonly string[] {
-  const lists = (rules.get(alert)?.expr ?? "").matchAll(/\bby \((?<labels>[^)]+)\)/gu);
+  const { expr = "", records = [] } = rules.get(alert) ?? {};
+  const code = /\bby \(/u.test(expr) ? expr : records.map((record) => record.expr).join("\n");
+  const lists = code.matchAll(/\bby \((?<labels>[^)]+)\)/gu);
   return [...lists].flatMap(({ groups }) => groups?.["labels"]?.split(", ") ?? []);
 }
 
@@ -38,7 +41,7 @@ describe("the inhibitions", () => {
 
   it("never let an alert hide a more urgent one", () => {
     const urgency = (alert: string): number =>
-      ["info", "warning", "critical"].indexOf(rules.get(alert)?.labels["severity"] ?? "");
+      ["info", "warning", "critical"].indexOf(rules.get(alert)?.labels.severity ?? "");
 
     expect(pairs.filter(({ source, target }) => urgency(source) < urgency(target))).toEqual([]);
   });

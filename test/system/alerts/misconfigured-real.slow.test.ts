@@ -23,7 +23,7 @@ describeWith(["prometheus"], "SealwatchMisconfigured", () => {
     expect(await serve.get("/-/reload", { method: "POST" })).toBe("reloaded\n");
 
     expect(alert?.labels).toMatchObject({ part: "runbook sealed-node", severity: "warning" });
-    expect(alert?.annotations["summary"]).toBe("sealwatch cannot use runbook sealed-node as it is written");
+    expect(alert?.annotations["summary"]).toBe("sealwatch cannot use runbook sealed-node as it is written.");
     await prometheus.waitForAlert("SealwatchMisconfigured", "inactive", 60_000);
   });
 

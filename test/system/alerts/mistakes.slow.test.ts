@@ -47,6 +47,7 @@ const MISTAKES = [
   { name: "a page for ever on old knowledge", subject: "seal", from: "[1h]", to: "[1y]" },
   { name: "a page for ever on old knowledge", subject: "quorum", from: "[1h]", to: "[1y]" },
   { name: "a page for ever on old knowledge", subject: "problems", from: "[1h]", to: "[1y]" },
+  { name: "a page for what was only pending", subject: "problems", from: 'alertstate="firing"', to: 'alertstate!=""' },
   {
     name: "a page for a node that was removed",
     subject: "seal",
@@ -60,7 +61,7 @@ const MISTAKES = [
   {
     name: "Vault's own gauge",
     subject: "seal",
-    from: "(sealwatch_node_sealed) == 1",
+    from: '(sealwatch_node_sealed{vault_node!="client-address"}) == 1',
     to: "(vault_core_unsealed) == 0",
   },
   {
@@ -84,13 +85,13 @@ const MISTAKES = [
   {
     name: "one alert a replica",
     subject: "seal",
-    from: "max by (vault_cluster, vault_node) (sealwatch_node_sealed)",
+    from: 'max by (vault_cluster, vault_node) (sealwatch_node_sealed{vault_node!="client-address"})',
     to: "sealwatch_node_sealed",
   },
   {
     name: "one alert for all clusters",
     subject: "seal",
-    from: "max by (vault_cluster, vault_node) (sealwatch_node_sealed)",
+    from: 'max by (vault_cluster, vault_node) (sealwatch_node_sealed{vault_node!="client-address"})',
     to: "max by (vault_node) (sealwatch_node_sealed)",
   },
   {
@@ -179,20 +180,20 @@ const MISTAKES = [
   {
     name: "one alert a replica",
     subject: "node",
-    from: "max by (vault_cluster, vault_node) (sealwatch_node_up)",
+    from: 'max by (vault_cluster, vault_node) (sealwatch_node_up{vault_node!="client-address"})',
     to: "sealwatch_node_up",
   },
   { name: "one replica that is cut off as an incident", subject: "node", from: "max by", to: "min by" },
   {
     name: "one alert for all clusters",
     subject: "node",
-    from: "max by (vault_cluster, vault_node) (sealwatch_node_up)",
+    from: 'max by (vault_cluster, vault_node) (sealwatch_node_up{vault_node!="client-address"})',
     to: "max by (vault_node) (sealwatch_node_up)",
   },
   {
     name: "Vault's own gauge",
     subject: "node",
-    from: "max by (vault_cluster, vault_node) (sealwatch_node_up)",
+    from: 'max by (vault_cluster, vault_node) (sealwatch_node_up{vault_node!="client-address"})',
     to: 'label_replace(vault_core_active, "vault_node", "vault-0", "", "")',
   },
   {
@@ -269,14 +270,14 @@ const MISTAKES = [
   {
     name: "one alert a replica",
     subject: "collector",
-    from: "max by (vault_cluster, collector) (sealwatch_collector_success)",
-    to: "sealwatch_collector_success",
+    from: "max by (vault_cluster, collector) (",
+    to: "(",
   },
   {
     name: "a node that is down as a failure to read it",
     subject: "collector",
-    from: "(sealwatch_collector_success) == 0",
-    to: "(sealwatch_collector_success) == 0 or sealwatch_node_up == 0",
+    from: ") > 1",
+    to: ") > 1 or sealwatch_node_up == 0",
   },
   { name: "one alert for each collector of a token", subject: "collector", from: ") > 1", to: ") > 99" },
   { name: "an election that restarts the wait", subject: "collector", from: "[2m]", to: "[1s]" },

@@ -18,8 +18,19 @@ const Rule = z.strictObject({
   labels: z.record(z.string(), z.string()),
   annotations: z.record(z.string(), z.string()),
 });
+const RecordingRule = z.strictObject({
+  record: z.string(),
+  expr: z.string(),
+  labels: z.record(z.string(), z.string()).optional(),
+});
 const Rules = z.strictObject({
-  groups: z.array(z.strictObject({ name: z.string(), interval: z.string().optional(), rules: z.array(Rule) })),
+  groups: z.array(
+    z.strictObject({
+      name: z.string(),
+      interval: z.string().optional(),
+      rules: z.array(z.union([Rule, RecordingRule])),
+    }),
+  ),
 });
 const Tests = z.object({ rule_files: z.array(z.string()), tests: z.array(z.object({ name: z.string() })) });
 
@@ -28,7 +39,11 @@ export type AlertRule = z.infer<typeof Rule>;
 
 /** Reads every alert rule of a subject. */
 export async function readRules(subject: string): Promise<readonly AlertRule[]> {
-  return Rules.parse(await readYaml(`${subject}.rules.yaml`)).groups.flatMap(({ rules }) => rules);
+  return (await readGroups(subject)).flatMap(({ rules }) => rules.filter((rule) => "alert" in rule));
+}
+
+export async function readGroups(subject: string): Promise<z.infer<typeof Rules>["groups"]> {
+  return Rules.parse(await readYaml(`${subject}.rules.yaml`)).groups;
 }
 
 /** Reads the names of a subject's promtool cases, and which rules they load. */

@@ -94,7 +94,6 @@ describeWith(["openbao", "openssl", "prometheus"], "the alerts on a real cluster
     await writeFile(backup, wholeSnapshot());
 
     expect(alert?.labels).toMatchObject({ vault_cluster: "prod", destination: "disk", runbook: "stale-backup" });
-    expect(alert?.annotations["description"]).toContain("none, or the destination cannot be listed");
     await prometheus.waitForAlert("VaultBackupStale", "inactive");
   });
 
@@ -102,7 +101,6 @@ describeWith(["openbao", "openssl", "prometheus"], "the alerts on a real cluster
     await withFailingAudit(await bao.activeNode(), async () => {
       const [alert] = await prometheus.waitForAlert("VaultAuditBlocked", "firing", 60_000);
       expect(alert?.labels).toMatchObject({ vault_cluster: "prod", runbook: "audit-device-failure" });
-      expect(alert?.annotations["description"]).toMatch(/The last read took [\d.]+(?:ms|s)[.]/u);
     });
 
     await prometheus.waitForAlert("VaultAuditBlocked", "inactive", 60_000);
@@ -117,7 +115,6 @@ describeWith(["openbao", "openssl", "prometheus"], "the alerts on a real cluster
     await node.unseal();
 
     expect(sealed?.labels).toMatchObject({ vault_cluster: "prod", vault_node: node.name, runbook: "sealed-node" });
-    expect(sealed?.annotations["description"]).toContain("Seal: shamir. Key shares given: 0 of 2.");
     expect(atRisk?.labels).toMatchObject({ vault_cluster: "prod", vault_node: node.name, runbook: "lost-peer" });
     await prometheus.waitForAlert("VaultNodeSealed", "inactive");
     await prometheus.waitForAlert("VaultQuorumAtRisk", "inactive", 60_000);
@@ -133,9 +130,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the alerts on a real cluster
 
     const named = { vault_cluster: "prod", vault_node: node.name, runbook: "lost-peer" };
     expect(unreachable?.labels).toMatchObject({ ...named, severity: "warning" });
-    expect(unreachable?.annotations["description"]).toContain("unreachable. Unsealed nodes: 2 of 3.");
     expect(atRisk?.labels).toMatchObject(named);
-    expect(atRisk?.annotations["description"]).toContain("Healthy voters: 2 of 3; quorum: 2.");
     // On a busy machine, a collector may time out and raise an alert, which the next scrape ends.
     await waitFor("these two alerts alone", async () => {
       const names = (await prometheus.alerts()).map(({ labels }) => labels["alertname"] ?? "");
@@ -155,7 +150,6 @@ describeWith(["openbao", "openssl", "prometheus"], "the alerts on a real cluster
     }
 
     expect(alert?.labels).toMatchObject({ vault_cluster: "prod", runbook: "no-leader" });
-    expect(alert?.annotations["description"]).toContain("Answering: 1.");
     expect(failing[0]?.labels).toMatchObject({
       vault_cluster: "prod",
     });

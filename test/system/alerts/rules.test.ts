@@ -1,4 +1,4 @@
-import { readdir } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "@jest/globals";
 import { SEVERITIES, THRESHOLD } from "../../../src/alerting/rule-files.ts";
@@ -8,10 +8,11 @@ import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../../../src/exporter/registry.ts";
 import type { Runbook } from "../../../src/runbook/schema.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
-import { ALERTS, readRules, readTests, SUBJECTS } from "./read-alerts.ts";
+import { ALERTS, readGroups, readRules, readTests, SUBJECTS } from "./read-alerts.ts";
 
 const RUNBOOKS = fileURLToPath(new URL("../../../runbooks/", import.meta.url));
 const rules = (await Promise.all(SUBJECTS.map(readRules))).flat();
+const groups = (await Promise.all(SUBJECTS.map(readGroups))).flat();
 
 /** The first words of a case's name. `every-case.core.test.ts` makes a case of each kind for each alert. */
 const KINDS = [
@@ -66,10 +67,12 @@ describe("the alerts", () => {
   });
 
   it("give a threshold one value and one sentence, wherever it is used", () => {
-    const marks = rules.flatMap(({ expr }) => [...expr.matchAll(THRESHOLD)]);
+    const marks = groups.flatMap((group) => group.rules).flatMap(({ expr }) => [...expr.matchAll(THRESHOLD)]);
 
     expect(new Set(marks.map(([mark]) => mark)).size).toBe(new Set(marks.map(({ groups }) => groups?.["name"])).size);
-    expect(marks).toHaveLength(rules.flatMap(({ expr }) => expr.match(/#\s*threshold/gu) ?? []).length);
+    expect(marks).toHaveLength(
+      groups.flatMap((group) => group.rules).flatMap(({ expr }) => expr.match(/#\s*threshold/gu) ?? []).length,
+    );
   });
 
   it("cover every problem that sealwatch finds", () => {
@@ -78,16 +81,26 @@ describe("the alerts", () => {
     expect(alerts).toEqual(expect.arrayContaining(PROBLEMS.flatMap(({ alert }) => alert ?? [])));
   });
 
-  it("use each problem's own text", () => {
-    const unsaid = PROBLEMS.filter(({ alert, says, helps, hasOwnRule }) => {
-      const text = Object.values(rules.find((rule) => rule.alert === alert)?.annotations ?? {}).join(" ");
-      const plain = text.replaceAll(/\{\{ \S+[._](cluster|node|mount) \}\}/gu, "{$1}");
-      const isSaid = (own: string) =>
-        plain.includes(fill(own, { cluster: "{cluster}", node: "{node}", mount: "{mount}" }));
-      return alert !== undefined && hasOwnRule !== true && !(isSaid(says) && isSaid(helps));
+  it("state the problem's own sentence, if they stand for that problem alone", () => {
+    const names = {
+      cluster: "{{ $labels.vault_cluster }}",
+      node: "{{ $labels.vault_node }}",
+      mount: "{{ $labels.mount }}",
+    };
+    const unsaid = rules.filter(({ alert, annotations }) => {
+      const [only, other] = PROBLEMS.filter((problem) => problem.alert === alert && problem.hasOwnRule !== true);
+      const sentence = only === undefined || other !== undefined ? "" : fill(only.says, names).slice(0, -1);
+      return annotations["summary"]?.startsWith(sentence) !== true;
     });
 
-    expect(unsaid.map(({ name }) => name)).toEqual([]);
+    expect(unsaid.map(({ alert }) => alert)).toEqual([]);
+  });
+
+  it("have no line of more than 200 characters", async () => {
+    const files = (await readdir(ALERTS, { recursive: true })).filter((name) => /(?<![.]test)[.]yaml$/u.test(name));
+    const texts = await Promise.all(files.map(async (name) => await readFile(ALERTS + name, "utf8")));
+
+    expect(texts.flatMap((text) => text.match(/^.{201,}/gmu) ?? [])).toEqual([]);
   });
 
   it("miss a voter with every problem that may stand in place of quorum-at-risk", () => {
@@ -104,9 +117,9 @@ describe("the alerts", () => {
         alert === "VaultNoActiveNode" || explains.some((name) => name === "no-leader" || name === "unseen-leader"),
     );
 
-    expect(rules.find(({ alert }) => alert === "VaultNoActiveNode")?.expr).toContain(
-      `"${leaderless.map(({ name }) => name).join("|")}"`,
-    );
+    const { expr = "" } = rules.find(({ alert }) => alert === "VaultNoActiveNode") ?? {};
+
+    expect(expr.match(/(?<=problem=~")[^"]+/gu)?.join("|")).toBe(leaderless.map(({ name }) => name).join("|"));
   });
 
   it("have every label from which their runbook takes an input", async () => {
@@ -150,7 +163,7 @@ describe.each(withRunbook)("$alert, which has a runbook,", ({ alert, labels, ann
   it("names the runbook and links to it", () => {
     expect(Object.keys(labels).toSorted()).toEqual(["runbook", "severity"]);
     expect(annotations["runbook_url"]).toContain(
-      `{{ $externalLabels.sealwatch_url }}/runbooks/${labels["runbook"]}?cluster={{ $labels.vault_cluster | urlquery }}`,
+      `{{ $externalLabels.sealwatch_url }}/runbooks/${labels["runbook"]}?cluster={{ $labels.vault_cluster }}`,
     );
   });
 
@@ -184,23 +197,49 @@ describe.each(withoutRunbook)("$alert, which has no runbook,", ({ alert, labels,
 const sections = [...createCollectors({ backups: [] }), ...(await metricsSections())];
 const exported = sections.flatMap(({ families }) => families.map(({ name }) => name));
 
-describe.each(rules)("$alert", ({ expr, labels, annotations }) => {
-  it("has a severity, a summary, a link and a description that gives the next step", () => {
+/** A label, the first of several labels that is set, or the value. */
+const PLAIN_VALUE =
+  /\{\{ (?:\$labels\.\w+|or(?: \$labels\.\w+| "[\w ]+")+|\$value(?: \| humanize(?:Duration)?)?) \}\}/gu;
+
+/** The remedies that the diagnosis may forbid, and other changes, as an order at the start of a sentence or clause. */
+const ORDER =
+  /(?:^|[.:;,] )(?:then |do not )?(?:restart|start|stop|kill|unseal|seal|remove|wipe|delete|restore|revoke|enable|renew|run|send)\b/iu;
+
+describe.each(rules)("$alert", ({ labels, annotations }) => {
+  it("has a severity, a summary, a description and a link", () => {
     expect(SEVERITIES).toContain(labels["severity"]);
     expect(Object.keys(annotations).toSorted()).toEqual(["description", "runbook_url", "summary"]);
-    expect(annotations["description"]).toContain("Next: ");
   });
 
-  it("uses only series that the exporter writes, in its expression and in its text", () => {
-    const used = [...`${expr} ${Object.values(annotations).join(" ")}`.matchAll(/sealwatch_[a-z_]+/gu)]
-      .map(([name]) => name)
-      .filter((name) => name !== "sealwatch_url");
+  it.each(["summary", "description"])("has a %s of one or two plain sentences, which gives no order", (name) => {
+    const text = annotations[name]?.replaceAll(PLAIN_VALUE, "X") ?? "";
 
-    expect(used).not.toHaveLength(0);
-    expect(exported).toEqual(expect.arrayContaining(used));
+    expect(text).not.toMatch(/[{}<>]/u);
+    expect([1, 2]).toContain(text.match(/[.](?: |$)/gu)?.length);
+    expect(text).not.toMatch(ORDER);
+  });
+});
+
+const RECORDED = /\w+:\w+:\w+/gu;
+
+describe.each(groups)("the group $name", (group) => {
+  const code = group.rules.map(({ expr }) => expr).join("\n");
+
+  it("uses only series that the exporter writes", () => {
+    expect(exported).toEqual(expect.arrayContaining(code.match(/(?<![:\w])sealwatch_\w+/gu) ?? ["none"]));
   });
 
   it("depends on none of Vault's own metrics, which lie when it matters", () => {
-    expect(expr).not.toMatch(/\b(?:vault|openbao)_(?!cluster\b|node\b)/u);
+    expect(code).not.toMatch(/\b(?:vault|openbao)_(?!cluster\b|node\b)/u);
+  });
+
+  it("reads only what it has recorded in the same evaluation, and names that level:metric:operations", () => {
+    const recorded: string[] = [];
+    for (const rule of group.rules) {
+      if ("record" in rule) recorded.push(rule.record);
+      expect(recorded).toEqual(expect.arrayContaining(rule.expr.match(RECORDED) ?? []));
+    }
+
+    expect(recorded.filter((name) => !/^[a-z_]+:sealwatch_[a-z_]+:\w+$/u.test(name))).toEqual([]);
   });
 });

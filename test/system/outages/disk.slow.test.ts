@@ -88,7 +88,7 @@ const INCIDENTS: readonly Incident[] = [
     },
   },
   // Vault gives up on a device after 10 s; OpenBao waits for ever.
-  { ...UNDER_AUDIT, only: "vault", problem: "no-audit-device-writes", changesTexts: true },
+  { ...UNDER_AUDIT, only: "vault", problem: "no-audit-device-writes" },
   { ...UNDER_AUDIT, only: "openbao", problem: "audit-device-blocks" },
 ];
 

@@ -26,11 +26,6 @@ export type Incident = {
   /** HCL at the end of every node's configuration. */
   readonly extraConfig?: string;
   /**
-   * Set if another problem with the same alert appears first. Alertmanager sends an alert's texts only once, so the
-   * test delays the alert for its shipped `for`, or until this problem is reported.
-   */
-  readonly changesTexts?: true;
-  /**
    * A problem from `beside` whose alert has no other test. The test is named after that alert, which must also fire and
    * resolve.
    */

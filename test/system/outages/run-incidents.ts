@@ -6,7 +6,7 @@ import { oneLine } from "../../../src/runbook-test/evaluate.ts";
 import { line } from "../../../src/slack/render/mrkdwn.ts";
 import { seeCard, seeFiring, seeQuiet, seeResolved, type WatchedAlert } from "../alerts/cases/alert-steps.ts";
 import { runOnOneCluster, type AlertTest } from "../alerts/cases/run-test-cases.ts";
-import { spedUp, withShippedWait } from "../alerts/cases/sped-up.ts";
+import { spedUp } from "../alerts/cases/sped-up.ts";
 import { startApplication } from "./application.ts";
 import { forbiddenNow, harmfulOffers, waitForOnly, waitForSeries } from "./surfaces.ts";
 import type { ActiveIncident, Incident } from "./incident.ts";
@@ -45,7 +45,6 @@ function testOf(incident: Incident): AlertTest {
 async function play(fixture: IncidentFixture, incident: Incident): Promise<void> {
   const { alsoAlerts, unwatched = false } = incident;
   const alerts = [incident.problem, alsoAlerts ?? []].flat().map(alertOf);
-  if (incident.changesTexts === true) await fixture.tune(withShippedWait(alertOf(incident.problem).alert));
   using _ = await startApplication(fixture.cluster);
   const { node, heal } = await make(fixture, incident, alerts);
   const series = `sealwatch_problem{problem="${incident.problem}",vault_node="${node ?? ""}"}`;
@@ -85,20 +84,22 @@ async function make(
   return made;
 }
 
-/** The alert, its card, its runbook, `status` and `doctor` must all say the problem's sentence, and offer nothing harmful. */
+/** The alert's card, its runbook, `status` and `doctor` must all say the problem's sentence, and offer nothing harmful. */
 async function seeDiagnosis(fixture: IncidentFixture, incident: Incident, node: string | undefined) {
   const { harmful = [], beside = [] } = incident;
   const problem = problemOf(incident.problem);
   const alert = alertOf(problem.name);
   const setup = { seal: "shamir", platform: "hosts", product: fixture.cluster.product } as const;
   const sentence = fill(problem.says, { cluster: "prod", node, setup });
-  const summary = fill(problem.says, { cluster: "prod", node });
+  // An alert that stands for several problems states only their symptom, and its card adds the problem's sentence.
+  const isShared = PROBLEMS.filter((each) => each.alert === alert.alert && each.hasOwnRule !== true).length > 1;
+  const summary = isShared ? undefined : fill(problem.says, { cluster: "prod", node });
 
   const fired = await seeFiring(fixture, alert, summary);
   await waitForOnly(fixture, [problem], beside.map(problemOf));
 
   const texts = [
-    JSON.stringify(line(summary)).slice(1, -1),
+    JSON.stringify(line(summary ?? sentence)).slice(1, -1),
     ...(incident.cardAdvice === undefined ? [] : [incident.cardAdvice]),
   ];
   const { opened, seeEnd } = await seeCard(fixture, fired, { texts, inputs: node === undefined ? {} : { node } });

@@ -15,7 +15,6 @@ const INCIDENTS: readonly Incident[] = [
     title: "Each write to the leader's audit log takes 25 ms, and requests queue for it",
     problem: "slow-requests",
     advice: "show which device is slow. Check its disk, or the network to its receiver.",
-    changesTexts: true,
     make: async ({ cluster, watch, hold }) => {
       await watch();
       const leader = await cluster.activeNode();

@@ -55,8 +55,6 @@ describe("the series of the exporter", () => {
       "sealwatch_mount_successes_total",
       // Only with clients.secrets: test/features/secret-rotation.
       "sealwatch_prefix_misconfigured",
-      // Only with two problems at once: test/diagnosis/guards/safe-advice.core.test.ts.
-      "sealwatch_problem_advice_withheld",
       // Only with clients.secrets: test/features/secret-rotation.
       "sealwatch_secrets",
       "sealwatch_secrets_checked",

@@ -30,9 +30,7 @@ export async function alertSections(plan: Plan, files: readonly NewFile[]): Prom
   const pageRows = pages.map(({ alert, for: wait, annotations }) => [
     code(alert),
     wait === "0m" ? "at once" : wait,
-    stripTemplate(annotations.summary)
-      .replaceAll("*cluster*", plan.name)
-      .replace(/(?<!\.)$/u, "."),
+    stripTemplate(annotations.summary).replaceAll("*cluster*", plan.name),
   ]);
   return [
     `## What pages: ${pages.length} alerts`,

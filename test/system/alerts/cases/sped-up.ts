@@ -24,11 +24,6 @@ export function spedUp({ thresholds = {}, alerts = {} }: Pick<Tuning, "threshold
   return { speed: TEST_CASE_SPEED, thresholds, alerts: { ...SHORTENED, ...alerts } };
 }
 
-/** The same rules, but this alert waits as long as it does for users. */
-export function withShippedWait(alert: string): Tuning {
-  return spedUp({ alerts: { [alert]: shippedWait(alert) } });
-}
-
 /** The `for` that becomes the shipped one when it is sped up. */
 export function shippedWait(alert: string): { readonly for: string } {
   return { for: `${(WAITS.get(alert) ?? 0) * TEST_CASE_SPEED}m` };

@@ -10,6 +10,6 @@ export const examples: readonly Example[] = generated.map(({ alert }) => {
   return {
     alert,
     well: { [`sealwatch_problem_judged{vault_cluster="prod",problem="${problem}"}`]: 1 },
-    ill: { [`sealwatch_problem{vault_cluster="prod",${label},problem="${problem}"}`]: 1 },
+    ill: { [`sealwatch_problem{vault_cluster="prod",${label},problem="${problem}",alertname="${alert}"}`]: 1 },
   };
 });

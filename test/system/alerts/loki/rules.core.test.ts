@@ -31,7 +31,7 @@ describe.each(LOKI_RULES)("$alert, a rule for Loki,", ({ alert, expr, labels, an
     expect(stages[stages.findIndex((stage) => stage.startsWith("| json")) + 1]).toBe('| __error__=""');
   });
 
-  it("has the labels of Prometheus' rule of that name, the next step, and a link that opens a runbook", () => {
+  it("has the labels of Prometheus' rule of that name, a pointer to the records, and a link that opens a runbook", () => {
     const match = matchRunbook({ ...labels, alertname: alert, vault_cluster: "prod" }, runbooks);
 
     expect(ofPrometheus.find((rule) => rule.alert === alert)?.labels).toEqual(labels);
@@ -39,8 +39,8 @@ describe.each(LOKI_RULES)("$alert, a rule for Loki,", ({ alert, expr, labels, an
     expect(match).toEqual({ runbook: "diagnose", inputs: { cluster: "prod", alert } });
     expect(annotations).toEqual({
       summary: expect.stringContaining("{{ $labels.vault_cluster }}"),
-      description: expect.stringContaining("Next: "),
-      runbook_url: `{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster | urlquery }}&alert=${alert}`,
+      description: expect.stringContaining("audit records"),
+      runbook_url: `{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=${alert}`,
     });
   });
 });
