@@ -131,7 +131,7 @@ function jsonOf(bytes: Buffer): unknown {
     if (json === undefined) throw new NoList("it is not JSON");
     return json;
   } catch (error) {
-    throw error instanceof EncodingError ? new NoList(`line ${error.line} ${error.message}`) : error;
+    throw error instanceof EncodingError ? new NoList(`it ${error.message}`) : error;
   }
 }
 

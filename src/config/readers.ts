@@ -1,6 +1,5 @@
 import { constants } from "node:fs";
 import { access, stat } from "node:fs/promises";
-import { decodeYaml } from "../lib/document/parse-yaml.ts";
 import { readText } from "../lib/files/read-text.ts";
 import { readPem } from "../lib/files/tls-files.ts";
 
@@ -16,7 +15,7 @@ export type ConfigReaders = {
 };
 
 export const diskReaders: ConfigReaders = {
-  readText: async (file) => await readText(file, decodeYaml),
+  readText,
   readPem,
   isDirectory: async (path) =>
     await stat(path).then(

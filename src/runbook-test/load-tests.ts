@@ -4,7 +4,6 @@ import { z } from "zod";
 import { registryFor, type Registry } from "../actions/registry.ts";
 import { loadWithShipped } from "../app/load-settings.ts";
 import { loadCallsAndExec } from "../config/load-calls.ts";
-import { decodeYaml } from "../lib/document/parse-yaml.ts";
 import { readDocument, unreadableFile } from "../lib/document/read-document.ts";
 import { readText } from "../lib/files/read-text.ts";
 import { formatFinding, type Finding } from "../lib/finding.ts";
@@ -74,7 +73,7 @@ async function loadOne(
   includable: readonly string[],
   config: ConfigChoice,
 ): Promise<TestSuite | readonly Finding[]> {
-  const text = await readText(file, decodeYaml).catch((error: unknown) => unreadableFile(file, error));
+  const text = await readText(file).catch((error: unknown) => unreadableFile(file, error));
   if (typeof text !== "string") return [text];
   const id = basename(file, TEST_FILE_SUFFIX);
   const own = await readCustomCalls(file, text, config);

@@ -18,18 +18,17 @@ steps:
 `;
 
 const FILES = [
-  { name: "sealwatch.yaml", text: CONFIG, command: ["config", "check"], place: "3:22" },
-  { name: "hello.yaml", text: RUNBOOK, command: ["runbook", "lint"], place: "2:9" },
+  { name: "sealwatch.yaml", text: CONFIG, command: ["config", "check"] },
+  { name: "hello.yaml", text: RUNBOOK, command: ["runbook", "lint"] },
   {
     name: "hello.test.yaml",
     text: "runbook: hello\ntests:\n  - name: Küche\n    expect: { outcome: resolved }\n",
     command: ["runbook", "test"],
-    place: "3:12",
   },
-  { name: "export.json", text: '{\n"title": "Küche"}', command: ["run", "verify", "--file"], place: "2:12" },
+  { name: "export.json", text: '{\n"title": "Küche"}', command: ["run", "verify", "--file"] },
 ];
 
-describe.each(FILES)("$name", ({ name, text, command, place }) => {
+describe.each(FILES)("$name", ({ name, text, command }) => {
   async function callWith(bytes: Buffer) {
     await using directory = await temporaryDirectory();
     await writeFile(join(directory.path, "hello.yaml"), RUNBOOK);
@@ -45,19 +44,13 @@ describe.each(FILES)("$name", ({ name, text, command, place }) => {
     expect(await callWith(Buffer.from(`\uFEFF${text}`))).toEqual(clean);
   });
 
-  if (name.endsWith(".yaml")) {
-    it("may have a comment in Windows-1252", async () => {
-      const withComment = Buffer.concat([Buffer.from(text), Buffer.from("# by Müller\n", "latin1")]);
-      expect(await callWith(withComment)).toEqual(await callWith(Buffer.from(text)));
-    });
-  }
-
-  it("is refused in Windows-1252, with the position of the byte", async () => {
-    expect(await callWith(Buffer.from(text, "latin1"))).toEqual({
+  it.each([
+    ["a value", text],
+    ["only a comment", `${text.replaceAll("ü", "ue")}# by Müller\n`],
+  ])("is refused if %s is in Windows-1252, with the advice to save it as UTF-8", async (_, written) => {
+    expect(await callWith(Buffer.from(written, "latin1"))).toEqual({
       code: 2,
-      said: expect.stringContaining(
-        `${name}:${place}: holds the byte 0xFC, which is not UTF-8; save the file as UTF-8 (encoding)`,
-      ),
+      said: expect.stringMatching(new RegExp(`${RegExp.escape(name)}:.*save it as UTF-8 \\(encoding\\)`, "u")),
     });
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { decodeText } from "../../src/lib/decode-text.ts";
+import { decodeText, EncodingError } from "../../src/lib/decode-text.ts";
 
 const TEXT = "clusters:\n  - name: küche 🔒\n";
 const utf16 = (text: string): Buffer => Buffer.from(text, "utf16le");
@@ -15,14 +15,13 @@ describe("a file that people wrote", () => {
   });
 
   it.each([
-    ["Windows-1252", Buffer.from("a: b\nname: k\xFCche\n", "latin1"), 2, 8, "the byte 0xFC, which is not UTF-8"],
-    ["Windows-1252 behind a mark", Buffer.from("\xEF\xBB\xBFJos\xE9 \n", "latin1"), 1, 4, "the byte 0xE9"],
-    ["UTF-8 that is cut in a character", Buffer.from("ä\n€").subarray(0, -1), 2, 1, "the byte 0xE2"],
-    ["UTF-16 without a mark", utf16("name: a"), 1, 2, "UTF-16 without a byte-order mark"],
-    ["UTF-16 that is cut", utf16("\uFEFFa\nbc").subarray(0, -1), 2, 2, "broken UTF-16"],
-  ])("is refused in %s, with the position and the cause", (_, bytes, line, column, cause) => {
-    expect(() => decodeText(bytes)).toThrow(
-      expect.objectContaining({ line, column, message: expect.stringContaining(cause) }),
-    );
+    ["Windows-1252", Buffer.from("a: b\nname: k\xFCche\n", "latin1")],
+    ["Windows-1252 behind a mark", Buffer.from("\xEF\xBB\xBFJos\xE9 \n", "latin1")],
+    ["UTF-8 that is cut in a character", Buffer.from("ä\n€").subarray(0, -1)],
+    ["UTF-16 without a mark", utf16("name: a")],
+    ["UTF-16 that is cut", utf16("\uFEFFa\nbc").subarray(0, -1)],
+    ["UTF-32", Buffer.from("fffe000061000000", "hex")],
+  ])("is refused in %s", (_, bytes) => {
+    expect(() => decodeText(bytes)).toThrow(EncodingError);
   });
 });

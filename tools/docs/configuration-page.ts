@@ -29,8 +29,8 @@ the server's own code. It reports each mistake with file, line, column and the n
 connection; \`sealwatch doctor\` asks the servers.
 
 The configuration, the web configuration and a runbook's test may have 262 144 characters each, a runbook 100 000. They
-must be UTF-8, or UTF-16 with a byte-order mark. A byte of another encoding outside a comment is refused with its line
-and column, and so is a no-break space where YAML needs a space.
+must be UTF-8, or UTF-16 with a byte-order mark. sealwatch refuses a file in another encoding, and says to save it as
+UTF-8. It refuses a no-break space where YAML needs a space, and gives its line and column.
 
 **Relative paths start at the folder of the configuration file.** A path that exists only from the current folder is
 taken from there, with a warning that says what to write. [Store](store.md#location) has

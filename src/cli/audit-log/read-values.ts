@@ -98,7 +98,7 @@ function decode(bytes: Buffer, name: string): string {
     return decodeText(bytes);
   } catch (error) {
     if (!(error instanceof EncodingError)) throw error;
-    throw refusal(`cannot read the values of ${name}: line ${error.line} ${error.message}`);
+    throw refusal(`cannot read the values of ${name}: it ${error.message}`);
   }
 }
 

@@ -1,4 +1,4 @@
-import { decodeText, EncodingError } from "../../lib/decode-text.ts";
+import { EncodingError } from "../../lib/decode-text.ts";
 import { unreadableFile } from "../../lib/document/read-document.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { FileTooLargeError } from "../../lib/file-too-large.ts";
@@ -44,7 +44,7 @@ const MAX_EXPORT_BYTES = 32 * 1024 * 1024;
 export async function verifyFile(io: Io, file: string, options: VerifyOptions): Promise<number> {
   let text: string;
   try {
-    text = await readText(file, decodeText, MAX_EXPORT_BYTES);
+    text = await readText(file, MAX_EXPORT_BYTES);
   } catch (error) {
     if (error instanceof EncodingError || error instanceof FileTooLargeError)
       io.err(formatFinding(unreadableFile(file, error)));

@@ -1,3 +1,4 @@
+import { EncodingError } from "../../lib/decode-text.ts";
 import { errorCode, refusal } from "../../lib/failure.ts";
 import { FileTooLargeError } from "../../lib/file-too-large.ts";
 import { readText } from "../../lib/files/read-text.ts";
@@ -18,8 +19,9 @@ const PARTS = new Set(["seal", "plugin", "enable_multiseal", "license_path"]);
 const SECRET_SETTING = /token$|secret|password|pin$|^(?:access|current|previous|client)_key$/u;
 
 export async function readSealFile(file: string): Promise<SealFile> {
-  const text = await readText(file, (bytes) => new TextDecoder().decode(bytes)).catch((error: unknown) => {
-    if (error instanceof FileTooLargeError) throw refusal(`the seal file ${file} ${error.message}`);
+  const text = await readText(file).catch((error: unknown) => {
+    if (error instanceof EncodingError || error instanceof FileTooLargeError)
+      throw refusal(`the seal file ${file} ${error.message}`);
     throw refusal(
       `cannot read the seal file ${file} (${errorCode(error) ?? "no code"}); correct restoreDrill.sealFile`,
     );

@@ -1,5 +1,4 @@
 import { isScalar, LineCounter, parseDocument, visit, type Node, type YAMLError } from "yaml";
-import { decodeText } from "../decode-text.ts";
 import type { Finding } from "../finding.ts";
 import { redact } from "../secret.ts";
 import { createPositions, positionAt, type LocatedDocument, type SourcePosition, type Positions } from "./positions.ts";
@@ -25,19 +24,6 @@ const MAX_STARS = 2000;
 /** The limit for the number of values after aliases are expanded. */
 const MAX_VALUES = 50_000;
 const MAX_FINDINGS = 20;
-
-/** Decodes a YAML file like `decodeText`, but accepts invalid UTF-8 in comments, where it has no effect. */
-export function decodeYaml(bytes: Uint8Array): string {
-  try {
-    return decodeText(bytes);
-  } catch (error) {
-    const text = new TextDecoder().decode(bytes);
-    const reading = parseAsWritten("", text, MAX_CHARACTERS);
-    if (reading.ok && reading.value instanceof Object && !/\uFFFD|\\u0000/u.test(JSON.stringify(reading.value)))
-      return text;
-    throw error;
-  }
-}
 
 /**
  * Parses YAML text. Never throws: syntax errors, keys that are there twice, unknown tags and anchors become findings.

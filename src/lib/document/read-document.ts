@@ -100,13 +100,10 @@ export function findSecretsInText(file: string, text: string): readonly Finding[
   });
 }
 
-/**
- * Makes the finding about a file that cannot be read: the position of a byte that is no text, or the system's code
- * (`ENOENT`, `EACCES`) and `advice`.
- */
+/** Makes the finding about a file that cannot be read. `advice` follows the system's code (`ENOENT`, `EACCES`). */
 export function unreadableFile(file: string, error: unknown, advice = ""): Finding {
   if (error instanceof EncodingError)
-    return { file, line: error.line, column: error.column, rule: "encoding", message: error.message };
+    return { file, line: 1, column: 1, rule: "encoding", message: `the file ${error.message}` };
   if (error instanceof FileTooLargeError)
     return { file, line: 1, column: 1, rule: "too-much", message: `the file ${error.message}` };
   const message = `cannot be read (${errorCode(error) ?? "unknown error"})${advice}`;

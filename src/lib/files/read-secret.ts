@@ -69,9 +69,8 @@ async function readRaw(source: SecretSource, { env, readers = { readText } }: Se
 }
 
 function unreadable(source: SecretSource, error: unknown): FailureError {
-  // Not the decoder's message: it names a byte of the secret.
-  if (error instanceof EncodingError) return failure(source, "invalid-answer", "it is not UTF-8; save it as UTF-8");
-  if (error instanceof FileTooLargeError) return failure(source, "invalid-answer", `it ${error.message}`);
+  if (error instanceof EncodingError || error instanceof FileTooLargeError)
+    return failure(source, "invalid-answer", `it ${error.message}`);
   const { code } = error as NodeJS.ErrnoException;
   if (code === "ENOENT") return failure(source, "not-found", "there is no such file; create it or name another");
   if (code === "EACCES") return failure(source, "denied", "this user may not read it; change its owner or mode");

@@ -6,8 +6,8 @@ import { FileTooLargeError } from "../file-too-large.ts";
 export const MAX_FILE_BYTES = 4 * 1024 * 1024;
 
 /** Reads a file that people write, as it is now. Throws the system's error, `FileTooLargeError` or `EncodingError`. */
-export async function readText(file: string, decode = decodeText, maxBytes = MAX_FILE_BYTES): Promise<string> {
-  return decode(await readBytes(createReadStream(file), maxBytes));
+export async function readText(file: string, maxBytes = MAX_FILE_BYTES): Promise<string> {
+  return decodeText(await readBytes(createReadStream(file), maxBytes));
 }
 
 /** Counts while it reads, because a pipe has no size. Throws `FileTooLargeError`. */

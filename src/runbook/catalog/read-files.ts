@@ -1,5 +1,6 @@
 import { createReadStream } from "node:fs";
-import { decodeYaml, MAX_CHARACTERS, parseYaml } from "../../lib/document/parse-yaml.ts";
+import { decodeText } from "../../lib/decode-text.ts";
+import { MAX_CHARACTERS, parseYaml } from "../../lib/document/parse-yaml.ts";
 import { unreadableFile } from "../../lib/document/read-document.ts";
 import type { Finding } from "../../lib/finding.ts";
 import type { ExtensionFile } from "../assembly/expand.ts";
@@ -143,5 +144,5 @@ async function readBounded(file: string): Promise<string> {
   for await (const piece of createReadStream(file, { end: maxBytes })) pieces.push(piece as Buffer);
   const bytes = Buffer.concat(pieces);
   // The cut may have split a character, and the file is refused for its size anyway.
-  return bytes.length > maxBytes ? bytes.toString("latin1") : decodeYaml(bytes);
+  return bytes.length > maxBytes ? bytes.toString("latin1") : decodeText(bytes);
 }

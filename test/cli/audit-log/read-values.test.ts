@@ -43,7 +43,7 @@ describe("a list of values", () => {
   });
 
   it.each([
-    { content: Buffer.from(`${A}\nküche\n`, "latin1"), says: "line 2 holds the byte 0xFC, which is not UTF-8" },
+    { content: Buffer.from(`${A}\nküche\n`, "latin1"), says: "save it as UTF-8" },
     { content: "\uFEFF \r\n", says: "it is empty" },
     { content: Array.from({ length: 1001 }, (_, at) => `v${at}`).join("\n"), says: "it has 1001 values" },
   ])("is refused: $says", async ({ content, says }) => {

@@ -35,7 +35,7 @@ describe("readSecret", () => {
     const file = join(directory, "secret");
     await writeFile(file, Buffer.from("s3crät", "latin1"));
     await expect(readSecret({ file }, { env: {} })).rejects.toMatchObject({
-      message: `cannot read the secret from file ${file}: it is not UTF-8; save it as UTF-8`,
+      message: `cannot read the secret from file ${file}: it is not UTF-8 text; save it as UTF-8`,
     });
   });
 
