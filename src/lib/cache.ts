@@ -54,11 +54,3 @@ export function limitDutyCycle<T>(read: () => Promise<T>, share: number, clock: 
 export function cacheFirstSuccess<T>(read: () => Promise<T>): () => Promise<T> {
   return cachedRead(read, { clock: { now: () => 0 }, forMs: Infinity });
 }
-
-/** Makes this the newest entry of the map, and evicts the oldest if there are more than `most`. */
-export function setNewest<Key, Value>(map: Map<Key, Value>, key: Key, value: Value, most: number): void {
-  map.delete(key);
-  map.set(key, value);
-  const [oldest] = map.keys();
-  if (map.size > most && oldest !== undefined) map.delete(oldest);
-}

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { cachedRead, cacheFirstSuccess, limitDutyCycle, setNewest } from "../../src/lib/cache.ts";
+import { cachedRead, cacheFirstSuccess, limitDutyCycle } from "../../src/lib/cache.ts";
 
 describe("cacheFirstSuccess", () => {
   it("reads once, also for concurrent callers, and caches the result", async () => {
@@ -45,16 +45,6 @@ describe("cachedRead", () => {
 
     await expect(read()).rejects.toThrow("failure 1");
     await expect(read()).rejects.toThrow(second);
-  });
-});
-
-describe("setNewest", () => {
-  it("evicts the entry that was set longest ago", () => {
-    const map = new Map<string, number>();
-
-    for (const [index, key] of ["a", "b", "a", "c"].entries()) setNewest(map, key, index, 2);
-
-    expect(Object.fromEntries(map)).toEqual({ a: 2, c: 3 });
   });
 });
 

@@ -1,4 +1,4 @@
-import { setNewest } from "../../lib/cache.ts";
+import { lru } from "tiny-lru";
 import { createKeyedMutex } from "../../lib/keyed-mutex.ts";
 import type { LockHold } from "../../lib/timed-lock.ts";
 import type { Runbook } from "../../runbook/schema.ts";
@@ -47,12 +47,12 @@ type TimelineDeps = {
 const MAX_PROGRAMS = 200;
 
 export function createTimeline({ store, compile, appended = () => {} }: TimelineDeps): Timeline {
-  const programs = new Map<string, Program>();
+  const programs = lru<Program>(MAX_PROGRAMS);
   // One command at a time for each run: otherwise a hundred people writing at once would use up their retries.
   const mutex = createKeyedMutex();
   const programOf: ProgramOf = ({ runbook, included, runbookDigest }) => {
     const known = programs.get(runbookDigest) ?? compile(runbook, included);
-    setNewest(programs, runbookDigest, known, MAX_PROGRAMS);
+    programs.set(runbookDigest, known);
     return known;
   };
   const load = createLoader(store);
@@ -123,12 +123,12 @@ const MAX_CACHED_RUNS = 500;
  * all of it would take quadratic time.
  */
 function createLoader(store: RunStore): Timeline["load"] {
-  const remembered = new Map<string, LoadedRun>();
+  const remembered = lru<LoadedRun>(MAX_CACHED_RUNS);
   const remember = (runId: string, loaded: LoadedRun): void => {
     // Of two concurrent loads, the one with the older state may finish last.
     const known = remembered.get(runId);
     const latest = known !== undefined && known.version > loaded.version ? known : loaded;
-    if (latest.run.status === "open") setNewest(remembered, runId, latest, MAX_CACHED_RUNS);
+    if (latest.run.status === "open") remembered.set(runId, latest);
     else remembered.delete(runId);
   };
   return async (runId) => {
