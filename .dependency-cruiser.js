@@ -279,8 +279,8 @@ export default {
     ),
     rule(
       "core-without-features",
-      { path: "^src/", pathNot: "^src/features/(index[.]ts$|[^/]+/)" },
-      { path: "^src/features/[^/]+/" },
+      { path: "^src/", pathNot: "^src/features/((index|list)[.]ts$|[^/]+/)" },
+      { path: "^src/features/", pathNot: featureList },
       "The core works without any feature. Declare what it needs in the feature's index.ts, and read it from FEATURES.",
     ),
     rule(
@@ -291,7 +291,7 @@ export default {
     ),
     rule(
       "features-by-their-index",
-      { path: "^src/features/index[.]ts$" },
+      { path: "^src/features/(index|list)[.]ts$" },
       { path: "^src/features/[^/]+/", pathNot: "^src/features/[^/]+/index[.]ts$" },
       "The list names only the declaration of each feature.",
     ),

@@ -1,24 +1,8 @@
-import { assistant } from "./assistant/index.ts";
 import type { Feature, Keys } from "./feature.ts";
-import { hardening } from "./hardening/index.ts";
-import { kmsKeys } from "./kms-keys/index.ts";
-import { replication } from "./replication/index.ts";
-import { restoreDrill } from "./restore-drill/index.ts";
-import { secretDelivery } from "./secret-delivery/index.ts";
-import { secretRotation } from "./secret-rotation/index.ts";
-import { snapshotAgent } from "./snapshot-agent/index.ts";
+import * as list from "./list.ts";
 
-/** The optional subjects. The core knows them only through this list. */
-export const FEATURES: readonly Feature[] = [
-  assistant,
-  hardening,
-  kmsKeys,
-  replication,
-  restoreDrill,
-  secretDelivery,
-  secretRotation,
-  snapshotAgent,
-];
+/** The core knows the features only through this file. */
+export const FEATURES: readonly Feature[] = Object.values(list);
 
 /** The schemas that the features add to a section. */
 export function featureKeys<Section extends keyof Keys>(section: Section): Keys[Section] {

@@ -1,4 +1,4 @@
-import { cp, readFile, writeFile } from "node:fs/promises";
+import { cp, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { plantTree, root, type PlantedTree } from "../system/repository/planted-tree.ts";
 
@@ -10,8 +10,6 @@ export async function copyWithoutFeatures(): Promise<PlantedTree> {
   const filter = (path: string): boolean => !/^src\/features\/(?!(?:index|feature)[.]ts$)/u.test(relative(root, path));
   for (const folder of ["src", "runbooks", "alerts"])
     await cp(join(root, folder), join(tree.path, folder), { recursive: true, filter });
-  const list = join(tree.path, "src/features/index.ts");
-  const text = await readFile(list, "utf8");
-  await writeFile(list, text.replaceAll(/^import .*\/index[.]ts";$/gmu, "").replace(/= \[[^\]]+\];/u, "= [];"));
+  await writeFile(join(tree.path, "src/features/list.ts"), "");
   return tree;
 }
