@@ -57,6 +57,7 @@ import { investigationList } from "./checks/investigation-list.ts";
 import { irrevocableLeases } from "./checks/irrevocable-leases.ts";
 import { keyCeremonies } from "./checks/key-ceremonies.ts";
 import { keyStatus } from "./checks/key-status.ts";
+import { kmsKeys } from "./checks/kms-keys.ts";
 import { kubernetesAccess } from "./checks/kubernetes-access.ts";
 import { kubernetesDisruptionBudget } from "./checks/kubernetes-disruption-budget.ts";
 import { kubernetesEvents } from "./checks/kubernetes-events.ts";
@@ -137,6 +138,7 @@ const CHECKS = [
   readAccess,
   rootGeneration,
   keyStatus,
+  kmsKeys,
   kubernetesAccess,
   kubernetesDisruptionBudget,
   kubernetesEvents,

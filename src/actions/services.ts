@@ -13,6 +13,7 @@ import type { Json } from "../lib/json.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { OwnToken } from "../vault/endpoints/tokens.ts";
+import type { KeyReport } from "../vocabulary/key-report.ts";
 
 /** Unix time in milliseconds, and the value. */
 export type SeriesPoint = readonly [at: Timestamp, value: number];
@@ -141,6 +142,11 @@ export type BackupAge = {
   ) => Promise<NewestBackup>;
 };
 
+/** Queries the KMS for each of a cluster's `kmsKeys` now. An unreadable key is a result; throws only `aborted`. */
+export type KmsKeyReader = {
+  readonly request: (cluster: string, options: { readonly signal: AbortSignal }) => Promise<readonly KeyReport[]>;
+};
+
 /** Searches all of a cluster's backup destinations. Throws `FailureError`. */
 export type FindLastGood = (cluster: string, search: LastGoodSearch) => Promise<LastGood>;
 
@@ -262,6 +268,7 @@ export type ActionServices = FeatureServices & {
   readonly http?: HttpCalls;
   readonly prometheus?: PrometheusApi;
   readonly httpProbes?: HttpProbes;
+  readonly keyServices?: KmsKeyReader | undefined;
   /** Undefined for a cluster without `kubernetes`. Sends nothing. */
   readonly workload?: ((cluster: string) => Workload | undefined) | undefined;
   readonly investigations?: Investigations;

@@ -146,7 +146,7 @@ export type Poll = {
 
 export type OpenFeature = {
   readonly sources?: (poll: Poll) => FeatureSources;
-  readonly services?: (records: RecordStore) => FeatureServices;
+  readonly services?: (records: RecordStore) => ActionServices;
   /** In the server, each replaces the declared collector of its name. A reload updates both lists in place. */
   readonly collectors?: (clusters: readonly VaultCluster[], backups: readonly BackupWatch[]) => readonly Collector[];
   readonly doctor?: {

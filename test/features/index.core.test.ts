@@ -50,7 +50,7 @@ describe("the program without any feature", () => {
     const files = MAIN_RUNBOOKS.map((id) => join(tree.path, "runbooks", `${id}.yaml`));
     await using child = startNode([join(tree.path, "src/main.ts"), "runbook", "lint", ...files]);
 
-    expect({ code: await child.ended, output: child.output() }).toMatchObject({ code: 0 });
+    expect((await child.ended) === 0 ? "" : child.output()).toBe("");
   });
 });
 

@@ -12,5 +12,5 @@ it.each(MAIN_RUNBOOKS)("%s passes its tests without any feature", async (id) => 
   const file = join(tree.path, "runbooks", `${id}.yaml`);
   await using child = startNode([join(tree.path, "src/main.ts"), "runbook", "test", file]);
 
-  expect({ code: await child.ended, output: child.output().slice(-2000) }).toMatchObject({ code: 0 });
+  expect((await child.ended) === 0 ? "" : child.output()).toBe("");
 });

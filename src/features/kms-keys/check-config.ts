@@ -8,7 +8,7 @@ import {
 import { awsSecretsOf } from "../../config/named-files.ts";
 import type { DocumentPath } from "../../lib/document/positions.ts";
 import { readJsonSecret, readSecret, readToken } from "../../lib/files/read-secret.ts";
-import { KEY_PROVIDERS } from "./key-condition.ts";
+import { KEY_PROVIDERS } from "../../vocabulary/key-condition.ts";
 import { checkAwsKeys, configError, duplicates, field, type ConfigProblem } from "../../config/check-config.ts";
 import type { Config } from "../../config/schema.ts";
 import type { KmsKey } from "./config.ts";

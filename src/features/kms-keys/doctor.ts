@@ -1,6 +1,6 @@
+import type { KeyReport } from "../../vocabulary/key-report.ts";
 import { isUnread } from "./fact.ts";
-import type { KeyReport } from "./report.ts";
-import { OWN_IDENTITY_NOTE } from "./key-condition.ts";
+import { OWN_IDENTITY_NOTE } from "../../vocabulary/key-condition.ts";
 import { ok, warning, type Verdict } from "../../cli/verdict.ts";
 import type { ClusterExam } from "../../cli/doctor/examine.ts";
 import { reportProblems } from "../../cli/doctor/rule.ts";

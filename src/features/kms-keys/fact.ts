@@ -1,7 +1,7 @@
-import type { KeyReport } from "./report.ts";
 import { toFailure } from "../../lib/failure.ts";
-import type { KeyCondition } from "./key-condition.ts";
+import type { KeyCondition } from "../../vocabulary/key-condition.ts";
 import { defineFact, type Dated } from "../../diagnosis/facts/fact.ts";
+import type { KeyReport } from "../../vocabulary/key-report.ts";
 
 export type KmsKeys = {
   /** A key that cannot be read keeps its last known state, so that a failed read does not look like a repair. */

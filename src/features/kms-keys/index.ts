@@ -1,6 +1,6 @@
 import type { Deadline } from "../../diagnosis/observation/call-budget.ts";
+import type { KeyReport } from "../../vocabulary/key-report.ts";
 import type { Feature } from "../feature.ts";
-import { kmsKeys as check } from "./check.ts";
 import { createKmsKeyCollector } from "./collector.ts";
 import { CLUSTER_KEYS } from "./config.ts";
 import { kmsKeys as fact, type KmsKeys } from "./fact.ts";
@@ -8,7 +8,6 @@ import { open } from "./open.ts";
 import { kmsKeyDisabled } from "./problems/kms-key-disabled.ts";
 import { kmsKeyExpires } from "./problems/kms-key-expires.ts";
 import { kmsKeyPendingDeletion } from "./problems/kms-key-pending-deletion.ts";
-import type { KeyReport, KmsKeyReader } from "./report.ts";
 import { TEST_CHANGE_KEYS, TEST_CLUSTER_KEYS } from "./test-keys.ts";
 
 declare module "../feature.ts" {
@@ -27,12 +26,12 @@ declare module "../feature.ts" {
   interface FeatureSources {
     readonly keys?: ((deadline: Deadline) => Promise<readonly KeyReport[]>) | undefined;
   }
-  interface FeatureServices {
-    readonly keyServices?: KmsKeyReader | undefined;
-  }
 }
 
-/** Reads the state of auto-unseal keys from their KMS, with one file for each provider. */
+/**
+ * Reads the state of auto-unseal keys from their KMS, with one file for each provider. The check `kms.keys` is the
+ * core's, because the runbook sealed-node needs it. Without this feature, it finds no key.
+ */
 export const kmsKeys: Feature = {
   keys: { cluster: CLUSTER_KEYS, testCluster: TEST_CLUSTER_KEYS, testChange: TEST_CHANGE_KEYS },
   optionalParts: [
@@ -44,7 +43,6 @@ export const kmsKeys: Feature = {
   facts: { kmsKeys: fact },
   problems: [kmsKeyDisabled, kmsKeyExpires, kmsKeyPendingDeletion],
   collectors: [createKmsKeyCollector(async () => [])],
-  checks: [check],
   open,
   loadSimulation: async () => (await import("./simulation.ts")).simulate,
 };

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
-import type { KEY_PROVIDERS } from "./key-condition.ts";
+import type { KEY_PROVIDERS } from "../../vocabulary/key-condition.ts";
 
 export type Provider = (typeof KEY_PROVIDERS)[number];
 

@@ -1,3 +1,4 @@
+import type { KmsKeyReader } from "../../actions/services.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { KmsKey } from "./config.ts";
 import type { SecretSource } from "../../config/sections/values.ts";
@@ -7,7 +8,7 @@ import { createGcpKey } from "./providers/gcp.ts";
 import type { Key } from "./key.ts";
 import { createPkcs11Key } from "./providers/pkcs11.ts";
 import { readKey } from "./read.ts";
-import { reportOn, type KmsKeyReader } from "./report.ts";
+import { reportOn } from "./report.ts";
 import { createTransitKey } from "./providers/transit.ts";
 import { createKeyWatch, type KeyWatch } from "./watch.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";

@@ -1,9 +1,10 @@
+import type { KmsKeyReader } from "../../actions/services.ts";
 import type { Deadline } from "../../diagnosis/observation/call-budget.ts";
 import { usedCollectors } from "../../exporter/modules.ts";
+import type { KeyReport } from "../../vocabulary/key-report.ts";
 import type { FeatureContext, OpenFeature, Poll } from "../feature.ts";
 import { createKmsKeyCollector } from "./collector.ts";
 import type { createKeyServices, KeyWatches } from "./open-keys.ts";
-import type { KeyReport, KmsKeyReader } from "./report.ts";
 import type { KeyWatch } from "./watch.ts";
 
 export function open(context: FeatureContext): OpenFeature {

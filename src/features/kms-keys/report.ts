@@ -1,22 +1,9 @@
-import type { Timestamp } from "../../lib/clock.ts";
 import type { FailureReason } from "../../lib/failure.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
-import type { KeyCondition } from "./key-condition.ts";
+import type { KeyCondition } from "../../vocabulary/key-condition.ts";
+import type { KeyReport } from "../../vocabulary/key-report.ts";
 import type { KeyDescription, KeyIdentity, Provider } from "./key.ts";
 import { failuresOf, type KeyReading } from "./read.ts";
-
-/** A reading, formatted for display on every surface. */
-export type KeyReport = KeyIdentity & {
-  readonly condition: KeyCondition;
-  readonly deletionAt: Timestamp | undefined;
-  readonly expiresAt?: Timestamp | undefined;
-  readonly roundTrip: "worked" | "failed" | "not-tried";
-  /** sealwatch could not read or try all that the configuration requests. */
-  readonly hasFailure: boolean;
-  /** Whole sentences. */
-  readonly says: string;
-  readonly command: string | undefined;
-};
 
 export function reportOn({ name, provider, id }: KeyIdentity, reading: KeyReading): KeyReport {
   const { description, failure, roundTrip } = reading;
@@ -90,8 +77,3 @@ function describeKey({ state, deletionAt, expiresAt, rotatedAt, rotatesAt, remar
   const dated = times.flatMap(([label, at]) => (at === undefined ? [] : [`${label} ${formatIsoTime(at)}`]));
   return [STATES[state], ...remarks, ...dated].join("; ");
 }
-
-/** Queries the KMS for each of a cluster's `kmsKeys` now. An unreadable key is a result; throws only `aborted`. */
-export type KmsKeyReader = {
-  readonly request: (cluster: string, options: { readonly signal: AbortSignal }) => Promise<readonly KeyReport[]>;
-};

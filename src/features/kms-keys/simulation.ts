@@ -1,11 +1,12 @@
+import type { KmsKeyReader } from "../../actions/services.ts";
 import { TEST_START } from "../../runbook-test/environment/test-environment.ts";
 import type { Simulate } from "../feature.ts";
 import type { KeyState, Provider } from "./key.ts";
 import type { KeyReading } from "./read.ts";
-import { reportOn, type KmsKeyReader } from "./report.ts";
+import { reportOn } from "./report.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure, FailureReason } from "../../lib/failure.ts";
-import type { KeyCondition } from "./key-condition.ts";
+import type { KeyCondition } from "../../vocabulary/key-condition.ts";
 import type { KeySetting } from "./test-keys.ts";
 
 export const simulate: Simulate = ({ kmsKey: first }, { environment: { name, cluster } }) => {

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { KEY_CONDITIONS, KEY_PROVIDERS } from "./key-condition.ts";
+import { KEY_CONDITIONS, KEY_PROVIDERS } from "../../vocabulary/key-condition.ts";
 
 /** The result of `kms.keys`. Unlike `kms`, it does not affect the nodes. */
 export const KeySetting = z.strictObject({

@@ -2,9 +2,10 @@ import type { Timers } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { LogFacts, Logger } from "../../lib/logger.ts";
 import { createPeriodicTask } from "../../lib/periodic-task.ts";
+import type { KeyReport } from "../../vocabulary/key-report.ts";
 import type { Key, Provider } from "./key.ts";
 import { failuresOf, readKey, type KeyReading } from "./read.ts";
-import { reportOn, type KeyReport } from "./report.ts";
+import { reportOn } from "./report.ts";
 
 /** Reads one key of one cluster periodically, independently of scrapes. */
 export type KeyWatch = {

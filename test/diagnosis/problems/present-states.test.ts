@@ -5,7 +5,7 @@ import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createReads } from "../../../src/exporter/cluster-reads.ts";
 import { createCollectors } from "../../../src/exporter/registry.ts";
 import { collect } from "../../../src/exporter/scrape.ts";
-import type { KeyReport } from "../../../src/features/kms-keys/report.ts";
+import type { KeyReport } from "../../../src/vocabulary/key-report.ts";
 import { DAY_MS } from "../../../src/vocabulary/alert-thresholds.ts";
 import { fakeCluster } from "../../exporter/cluster-fixture.ts";
 import { evaluateSketch, NOW, buildClusterState } from "../cluster-state.ts";

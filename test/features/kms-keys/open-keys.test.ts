@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { kmsKeys } from "../../../src/features/kms-keys/check.ts";
+import { kmsKeys } from "../../../src/actions/checks/kms-keys.ts";
 import { KMS_TIMEOUT_MS, createKeyServices, createKeyWatches } from "../../../src/features/kms-keys/open-keys.ts";
 import { KmsKey } from "../../../src/features/kms-keys/config.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";

@@ -1,9 +1,9 @@
 import { z } from "zod";
-import type { KeyReport } from "./report.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
-import { KEY_CONDITIONS, OWN_IDENTITY_NOTE } from "./key-condition.ts";
-import { defineCheck } from "../../actions/action.ts";
-import { asSentence } from "../../actions/sentence.ts";
+import { KEY_CONDITIONS, OWN_IDENTITY_NOTE } from "../../vocabulary/key-condition.ts";
+import type { KeyReport } from "../../vocabulary/key-report.ts";
+import { defineCheck } from "../action.ts";
+import { asSentence } from "../sentence.ts";
 
 /** Queries each KMS now. Does not call the cluster, so it also works when every node is sealed or gone. */
 export const kmsKeys = defineCheck({

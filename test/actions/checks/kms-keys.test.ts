@@ -1,11 +1,11 @@
 import { describe, expect, it } from "@jest/globals";
-import { kmsKeys } from "../../../src/features/kms-keys/check.ts";
+import { kmsKeys } from "../../../src/actions/checks/kms-keys.ts";
 import type { KeyReading } from "../../../src/features/kms-keys/read.ts";
 import { reportOn } from "../../../src/features/kms-keys/report.ts";
 import type { FailureReason } from "../../../src/lib/failure.ts";
 import { contextOf } from "../../support/contracts/action.contract.ts";
 import { textWith } from "../../support/text-matchers.ts";
-import { createFakeCluster } from "../../actions/fake-cluster.ts";
+import { createFakeCluster } from "../fake-cluster.ts";
 
 const failing = (reason: FailureReason) => ({ reason, retryable: false, message: "cannot ask: why; advice" });
 const ENABLED: KeyReading = { description: { state: "enabled", deletionAt: undefined } };
