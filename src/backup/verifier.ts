@@ -10,21 +10,20 @@ import type { BackupStorage } from "./destination-client.ts";
 import { applyVerifications, withVerifiedTime, type Verification, type VerifiedListing } from "./verified-listing.ts";
 import { verifyObject } from "./verify-object.ts";
 
-/** Reads the newest backup of one destination to its end, each object once, and remembers the results. */
+/** Verifies the newest backups of one destination by reading them in full, and caches the results. */
 export type Verifier = {
   /**
-   * Reads the listing's newest object and the job's newest, and the one before each for as long as they are damaged,
-   * or are copies of older snapshots. One read runs at a time.
-   * Resolves when there is nothing more to read now; never rejects, but hangs as long as the disk does.
+   * Verifies the newest backup, and the newest scheduled one. If one is damaged or is a copy of an older snapshot, the
+   * next older one is verified too. One read runs at a time. Never rejects, but does not resolve while the disk hangs.
    */
   readonly verify: (listing: BackupListing) => Promise<void>;
   /** Loads the files that an earlier process or another replica found corrupt. Never rejects, and waits only briefly. */
-  readonly recall: () => Promise<void>;
-  /** Applies the results so far to a listing. Reads nothing. */
+  readonly loadCorruptFiles: () => Promise<void>;
+  /** Applies the cached results to a listing. Reads nothing. */
   readonly evaluate: (listing: BackupListing) => VerifiedListing;
-  /** The result so far for one object. */
-  readonly known: (object: BackupObject) => Verification;
-  /** Reads one object now, from the same budget, unless its result is known. Never rejects. */
+  /** The cached result for one object, or `pending`. Reads nothing. */
+  readonly resultOf: (object: BackupObject) => Verification;
+  /** Reads one object now, from the same budget, unless it has a final result. Never rejects. */
   readonly read: (object: BackupObject, options: ReadOptions) => Promise<Verification>;
   readonly usage: () => VerifierUsage;
   /** Aborts the current read and starts no other. */
@@ -34,12 +33,12 @@ export type Verifier = {
 type ReadOptions = {
   readonly signal: AbortSignal;
   readonly onPiece: () => void;
-  /** So much of today's budget must be left afterwards. */
+  /** The read is refused unless this much of today's budget remains after it. */
   readonly reserveBytes: number;
 };
 
 type VerifierUsage = {
-  /** For each day, by UTC. */
+  /** Per calendar day in UTC. */
   readonly budgetBytes: number;
   /** Since the start, failed reads included. */
   readonly readBytes: number;
@@ -52,7 +51,7 @@ type VerifierOptions = {
   readonly destination: string;
   readonly storage: Pick<BackupStorage, "read" | "where">;
   readonly budgetBytes: number;
-  /** Keeps the list of corrupt files. */
+  /** Stores the list of corrupt files across restarts. */
   readonly memory?: StoredText | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -61,135 +60,143 @@ type VerifierOptions = {
 
 const PENDING: Verification = { result: "pending" };
 
-/** Several times the objects that a listing names, so that none of them is read twice. */
+/** Several times the number of recent objects in a listing, so that none of them is evicted and read again. */
 const MAX_CACHED_RESULTS = 64;
 
-/** Backups are monitored without the store too. */
+/** Limits the wait for the stored list of corrupt files, because monitoring must go on while the store is down. */
 const STORE_WAIT_MS = 10_000;
 
 export function createVerifier(options: VerifierOptions): Verifier {
   const stopping = new AbortController();
   const corrupt = createCorruptMemory(options.storage.where, options.memory);
-  const { known, read, usage, attempt } = createReader(options, corrupt, stopping.signal);
-  let wanted: BackupListing | undefined;
-  let underWay: Promise<void> | undefined;
-  const verifyFirstGood = async (objects: readonly BackupObject[], listing: BackupListing): Promise<void> => {
-    let newestAt = -Infinity;
+  const { resultOf, read, usage, verifyOne } = createReader(options, corrupt, stopping.signal);
+  // If several listings arrive during a read, only the latest is verified afterwards.
+  let queuedListing: BackupListing | undefined;
+  let draining: Promise<void> | undefined;
+  const verifyUntilIntact = async (objects: readonly BackupObject[], listing: BackupListing): Promise<void> => {
+    let newestUndamagedAt = -Infinity;
     for (const object of objects) {
-      if (stopping.signal.aborted || backupTime(object) <= newestAt) return;
-      const found = await attempt(object, skipReasonOf(object, listing, options.clock.now()));
-      if (found.result !== "damaged") newestAt = Math.max(newestAt, backupTime(withVerifiedTime(object, found)));
+      if (stopping.signal.aborted || backupTime(object) <= newestUndamagedAt) return;
+      const verification = await verifyOne(object, skipReasonOf(object, listing, options.clock.now()));
+      if (verification.result !== "damaged")
+        newestUndamagedAt = Math.max(newestUndamagedAt, backupTime(withVerifiedTime(object, verification)));
     }
   };
-  const work = async (): Promise<void> => {
-    for (let listing = wanted; listing !== undefined; listing = wanted) {
-      wanted = undefined;
-      await verifyFirstGood(listing.recent, listing);
+  const drainQueue = async (): Promise<void> => {
+    for (let listing = queuedListing; listing !== undefined; listing = queuedListing) {
+      queuedListing = undefined;
+      await verifyUntilIntact(listing.recent, listing);
       if (!stopping.signal.aborted && !listing.recent.every(isScheduled))
-        await verifyFirstGood(listing.recent.filter(isScheduled), listing);
+        await verifyUntilIntact(listing.recent.filter(isScheduled), listing);
     }
-    underWay = undefined;
+    draining = undefined;
   };
   return {
     verify: async (listing) => {
       if (stopping.signal.aborted) return;
-      wanted = listing;
-      await (underWay ??= work());
+      queuedListing = listing;
+      await (draining ??= drainQueue());
     },
-    recall: async () => {
+    loadCorruptFiles: async () => {
       if (options.memory === undefined) return;
       const limit = { timers: options.timers, timeoutMs: STORE_WAIT_MS, signal: stopping.signal };
       await withDeadline(corrupt.sync(), limit, () => undefined);
     },
-    evaluate: (listing) => applyVerifications(listing, known),
-    known,
+    evaluate: (listing) => applyVerifications(listing, resultOf),
+    resultOf,
     read,
     usage,
     stop: () => {
-      wanted = undefined;
+      queuedListing = undefined;
       stopping.abort();
     },
   };
 }
 
-type Reader = Pick<Verifier, "known" | "read" | "usage"> & {
-  /** With a `skipReason`, that is the result, and nothing is read. */
-  readonly attempt: (object: BackupObject, skipReason: Verification | undefined) => Promise<Verification>;
+type Reader = Pick<Verifier, "resultOf" | "read" | "usage"> & {
+  /** Verifies one object. If a `skipReason` is given, nothing is read, and that is the result unless there is a final one. */
+  readonly verifyOne: (object: BackupObject, skipReason: Verification | undefined) => Promise<Verification>;
 };
 
-/** The results and the budget, which the listings and the snapshot agent share. */
+/** Holds the cached results and the daily budget, which `verify` and the snapshot agent share. */
 function createReader(options: VerifierOptions, corrupt: CorruptMemory, stop: AbortSignal): Reader {
   const { budgetBytes, clock } = options;
   const budget = createBudget(budgetBytes, clock);
   const results = lru<Verification>(MAX_CACHED_RESULTS);
   let evaluatedAt: Timestamp | undefined;
-  // A hung system call cannot be interrupted. Until it returns, no other object is read.
-  let hung: Verification | undefined;
-  const known = (object: BackupObject): Verification => {
+  // A hung system call cannot be interrupted. Until it returns, this is the result of every object that has none.
+  let stalledResult: Verification | undefined;
+  const resultOf = (object: BackupObject): Verification => {
     const damage = corrupt.get(keyOf(object));
-    return damage === undefined ? (results.get(keyOf(object)) ?? hung ?? PENDING) : { result: "damaged", ...damage };
+    return damage === undefined
+      ? (results.get(keyOf(object)) ?? stalledResult ?? PENDING)
+      : { result: "damaged", ...damage };
   };
   // A corrupt file is read again after a restart and after any change, because a repair may keep its time and size.
   const readRevisions = lru<string>(MAX_CACHED_RESULTS);
-  const attempt = async (
+  const verifyOne = async (
     object: BackupObject,
-    given?: Verification,
+    givenSkipReason?: Verification,
     readOptions?: ReadOptions,
   ): Promise<Verification> => {
     const { signal = stop, reserveBytes = 0, onPiece } = readOptions ?? {};
-    const before = known(object);
-    const skipReason = given ?? budget.refusal(object.sizeBytes, reserveBytes);
+    const previous = resultOf(object);
+    const skipReason = givenSkipReason ?? budget.check(object.sizeBytes, reserveBytes);
     const [key, revision] = [keyOf(object), `${object.content} ${object.changedMs}`];
     const mayBeRepaired =
-      before.result === "damaged" && skipReason === undefined && readRevisions.get(key) !== revision;
+      previous.result === "damaged" && skipReason === undefined && readRevisions.get(key) !== revision;
     const readNow = async (): Promise<Verification> => {
       const spend = (bytes: number): void => {
         budget.spend(bytes);
         onPiece?.();
       };
-      const onStall = (why: string): void => void (hung = { result: "unreadable", why });
+      const onStall = (why: string): void => void (stalledResult = { result: "unreadable", why });
       const result = await verifyObject(object, { ...options, stop: signal, spend, onStall });
-      hung = undefined;
-      if (!isFinal(result)) return mayBeRepaired ? before : result;
+      stalledResult = undefined;
+      if (!isFinal(result)) return mayBeRepaired ? previous : result;
       evaluatedAt = clock.now();
       readRevisions.set(key, revision);
       corrupt.set(key, result.result === "damaged" ? { finding: result.finding, why: result.why } : undefined);
       void corrupt.sync();
       return result;
     };
-    const found = stands(before, skipReason) && !mayBeRepaired ? before : (skipReason ?? (await readNow()));
-    if (signal.aborted) return found;
-    if (found.result !== before.result) logResult(options, object, found);
-    if (found.result === "pending" || found.result === "damaged") results.delete(key);
-    else results.set(key, found);
-    return found;
+    const verification =
+      keepsPreviousResult(previous, skipReason) && !mayBeRepaired ? previous : (skipReason ?? (await readNow()));
+    if (signal.aborted) return verification;
+    if (verification.result !== previous.result) logResult(options, object, verification);
+    if (verification.result === "pending" || verification.result === "damaged") results.delete(key);
+    else results.set(key, verification);
+    return verification;
   };
   return {
-    known,
-    attempt,
-    read: async (object, readOptions) => await attempt(object, undefined, readOptions),
+    resultOf,
+    verifyOne,
+    read: async (object, readOptions) => await verifyOne(object, undefined, readOptions),
     usage: () => ({ budgetBytes, readBytes: budget.total(), evaluatedAt }),
   };
 }
 
-/** If failed reads have used up the budget, their cause is reported instead. */
-function stands(before: Verification, skipReason: Verification | undefined): boolean {
-  return isFinal(before) || (skipReason?.result === "budget" && before.result === "unreadable");
+/**
+ * A final result needs no new read. If failed reads have used up the budget, their error stays the result, because it
+ * is the cause.
+ */
+function keepsPreviousResult(previous: Verification, skipReason: Verification | undefined): boolean {
+  return isFinal(previous) || (skipReason?.result === "budget" && previous.result === "unreadable");
 }
 
 function keyOf({ name, modifiedMs, sizeBytes }: BackupObject): string {
   return `${name}\n${modifiedMs}\n${sizeBytes}`;
 }
 
-/** Any other result is tried again after the next listing. */
+/** An object with any other result is read again after the next listing. */
 function isFinal({ result }: Verification): boolean {
   return result === "verified" || result === "damaged" || result === "foreign";
 }
 
 /**
- * Why the listing's check of the first and last bytes makes a read useless now. A denied read would be audited at every
- * listing, and a file that still grows would use up the budget. A packed one is read at once: its first and last bytes
- * never look like a snapshot's.
+ * The listing has checked the first and last bytes of the newest object, which may show that a full read is useless
+ * now. A denied read would be audited at every listing, and a file that is still being written would use up the budget.
+ * A packed file is read at once, because its first and last bytes never look like a snapshot's.
  */
 function skipReasonOf(
   object: BackupObject,
@@ -204,7 +211,7 @@ function skipReasonOf(
 
 const DAY_MS = 86_400_000;
 
-/** By calendar days: in a sliding window, each nightly backup would wait a little longer than the one before it. */
+/** The budget resets each calendar day. With a sliding window, each nightly backup would be verified later than the last. */
 function createBudget(perDay: number, clock: Clock) {
   let today = { day: 0, spent: 0 };
   let total = 0;
@@ -219,8 +226,8 @@ function createBudget(perDay: number, clock: Clock) {
       total += bytes;
     },
     total: (): number => total,
-    /** Undefined if so many bytes may still be read today. */
-    refusal: (bytes: number, reserveBytes: number): Verification | undefined => {
+    /** The result `budget` if reading this many bytes would exceed today's budget; otherwise undefined. */
+    check: (bytes: number, reserveBytes: number): Verification | undefined => {
       const left = Math.max(0, perDay - current().spent - reserveBytes);
       if (bytes <= left) return undefined;
       const limit = bytes > perDay ? "the budget" : `the ${formatBytes(left)} left of the budget`;
@@ -229,17 +236,19 @@ function createBudget(perDay: number, clock: Clock) {
   };
 }
 
-function logResult(options: VerifierOptions, { name }: BackupObject, found: Verification): void {
+function logResult(options: VerifierOptions, { name }: BackupObject, verification: Verification): void {
   const { cluster, destination, logger = silentLogger } = options;
-  const facts = { vault_cluster: cluster, destination, object: name };
-  if (found.result === "verified") logger.info("verified a backup", { ...facts, index: found.index });
-  else if (found.result === "damaged") logger.warn("a backup is corrupt", { ...facts, cause: found.why });
-  else if ("why" in found) logger.warn("cannot verify a backup", { ...facts, reason: found.result, cause: found.why });
+  const fields = { vault_cluster: cluster, destination, object: name };
+  if (verification.result === "verified") logger.info("verified a backup", { ...fields, index: verification.index });
+  else if (verification.result === "damaged")
+    logger.warn("a backup is corrupt", { ...fields, cause: verification.why });
+  else if ("why" in verification)
+    logger.warn("cannot verify a backup", { ...fields, reason: verification.result, cause: verification.why });
 }
 
-/** Waits for the verification of a listing until the signal aborts. The read goes on afterwards. */
+/** Waits for the verification of a listing until the signal aborts. The read then continues in the background. */
 export async function verifyUntil(verifier: Verifier, listing: BackupListing, signal: AbortSignal): Promise<void> {
-  const verifying = verifier.recall().then(async () => await verifier.verify(listing));
+  const verifying = verifier.loadCorruptFiles().then(async () => await verifier.verify(listing));
   // Neither rejects, so this only ignores the abort.
   await abortable(verifying, signal).catch(() => undefined);
 }

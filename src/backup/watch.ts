@@ -77,7 +77,7 @@ export function createBackupWatch(options: WatchOptions): BackupWatch {
     const beganAt = clock.now();
     const before = state;
     try {
-      const [listing] = await Promise.all([listInTime(stopped), verifier?.recall()]);
+      const [listing] = await Promise.all([listInTime(stopped), verifier?.loadCorruptFiles()]);
       state = { ...state, listing, failure: undefined, listedAt: beganAt };
       void verifier?.verify(listing);
     } catch (error) {

@@ -88,7 +88,7 @@ export function provenWatch(
       verify: async () => await Promise.resolve(),
       recall: async () => await Promise.resolve(),
       evaluate: (listing) => listing,
-      known: () => ({ result: "pending" }),
+      resultOf: () => ({ result: "pending" }),
       read: async () => await Promise.resolve({ result: "pending" }),
       usage: () => ({ budgetBytes: 10_000, readBytes: 5120, evaluatedAt: listedAt }),
       stop,

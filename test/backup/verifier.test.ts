@@ -300,7 +300,7 @@ describe("a corrupt backup", () => {
     const started = verifierOf(budgetBytes, memory);
     started.put("a.snap", content);
     await settled();
-    await started.verifier.recall();
+    await started.verifier.loadCorruptFiles();
     return { ...started, counted: () => started.verifier.evaluate(started.list()).newest?.name };
   };
 

@@ -23,7 +23,7 @@ export type SnapshotJob = RetentionRules & {
   /** The cluster's other destinations with `take`, and whether each is known to write to the same folder. */
   readonly siblings: () => Promise<readonly (RetentionRules & { readonly isHere: boolean })[]>;
   /** Undefined if snapshots are not read back. With `readsTwice`, the first read may come from a cache. */
-  readonly readBack: () => (Pick<Verifier, "known" | "read"> & { readonly readsTwice?: boolean }) | undefined;
+  readonly readBack: () => (Pick<Verifier, "resultOf" | "read"> & { readonly readsTwice?: boolean }) | undefined;
   /** The findings of earlier iterations, as text. It only saves reads, and may be lost. */
   readonly memory: { readonly load: () => Promise<string | undefined>; readonly save: (text: string) => Promise<void> };
   readonly clock: Clock;

@@ -43,7 +43,7 @@ export async function openLedger(iteration: JobIteration): Promise<Ledger> {
   const known = (file: SnapshotFile): Condition => {
     const entry = entryOf(file);
     // The result of the scheduled verification outranks an earlier read.
-    const seen = file.sizeBytes < SMALLEST_BYTES ? CORRUPT : reader && conditionOf(reader.known(file));
+    const seen = file.sizeBytes < SMALLEST_BYTES ? CORRUPT : reader && conditionOf(reader.resultOf(file));
     if (seen?.is === "corrupt") entry.isIntact = false;
     if (entry.isIntact === undefined) return UNREAD;
     return entry.isIntact ? INTACT : CORRUPT;

@@ -56,7 +56,7 @@ function directoryReadBack(
   verifier: Verifier | undefined,
 ): ReturnType<SnapshotJob["readBack"]> {
   return {
-    known: verifier?.known ?? (() => ({ result: "pending" })),
+    resultOf: verifier?.resultOf ?? (() => ({ result: "pending" })),
     read: async (object, { signal: stop, onPiece: spend }) =>
       await verifyObject(object, { storage, stop, spend, clock: systemClock, timers: systemTimers }),
     readsTwice: true,
