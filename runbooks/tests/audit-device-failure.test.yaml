@@ -328,6 +328,7 @@ tests:
     people:
       - &stuck { at: blocked, skip: the reader is gone }
       - &no_wait { at: steady, skip: it will not recover }
+      - { at: kill, answer: continue }
       - { at: kill, confirm: true }
     expect:
       neverReaches: [take_away, failing]
@@ -348,7 +349,7 @@ tests:
   - name: the last resort is withdrawn when another node fails
     cluster: { faults: [{ audit: blocks }] }
     changes: [{ when: kill, after: 10s, do: [{ stop: vault-2 }] }]
-    people: [*stuck, *no_wait]
+    people: [*stuck, *no_wait, { at: kill, answer: continue }]
     expect: { reaches: [kill], failures: *unread, outcome: stopped, says: [Do not stop any node] }
 
   - name: the last resort is not shown while the killed node could not unseal again
@@ -363,11 +364,11 @@ tests:
   - name: the reader returns, and the last resort is skipped
     cluster: { faults: [{ audit: blocks }] }
     changes: [{ when: kill, do: [{ audit: works }] }]
-    people: [*stuck, *no_wait, { at: kill, skip: it is back }, { at: grows, confirm: true }]
+    people: [*stuck, *no_wait, { at: kill, answer: continue }, { at: kill, skip: it is back }, { at: grows, confirm: true }]
     expect: { neverReaches: [killed], failures: *unread, outcome: resolved }
 
   - name: a killed node that stays down does not end as resolved
     cluster: { faults: [{ audit: blocks }] }
     changes: [*killed]
-    people: [*stuck, *no_wait, { at: kill, confirm: true }, { at: start_again, skip: later }]
+    people: [*stuck, *no_wait, { at: kill, answer: continue }, { at: kill, confirm: true }, { at: start_again, skip: later }]
     expect: { failures: *unread, outcome: stopped, says: [another target] }

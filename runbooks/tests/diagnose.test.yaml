@@ -15,7 +15,7 @@ tests:
     expect:
       reaches: [mend]
       outcome: resolved
-      says: ["Too few nodes of prod are running"]
+      says: ["Too few nodes of prod are available"]
 
   - name: the advice follows the cluster
     cluster: { seal: awskms, kmsKey: { state: enabled }, faults: [{ ceremony: root token }] }
@@ -72,7 +72,7 @@ tests:
     expect:
       reaches: [mend]
       outcome: resolved
-      says: ["Too few nodes of prod are running", "The alert `VaultDiskFull` comes next."]
+      says: ["Too few nodes of prod are available", "The alert `VaultDiskFull` comes next."]
 
   - name: a warning does not stand before the alert, and is named beside it
     inputs: { alert: VaultDiskFull }
@@ -102,7 +102,7 @@ tests:
     people: [{ at: mend, skip: the key's owner is asleep }]
     expect:
       outcome: stopped
-      says: [Do not restart any node., is still there]
+      says: ["Do not do this now:* restart", is still there]
 
   - name: an alert is resolved once its problem is seen to be gone
     inputs: { alert: VaultNodeSealed }

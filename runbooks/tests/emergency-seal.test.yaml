@@ -221,6 +221,7 @@ tests:
       - { at: measure, answer: one auth method }
       - { at: method, answer: userpass }
       - { at: how, answer: disable }
+      - { at: disable, answer: prod }
       - { at: enough, answer: it is over }
     changes:
       - { when: disable, after: 10s, do: [{ unmount: userpass }] }
@@ -308,6 +309,7 @@ tests:
       - { at: measure, answer: one auth method }
       - { at: method, answer: userpass }
       - { at: how, answer: disable }
+      - { at: disable, answer: prod }
       - { at: enough, answer: it is over }
     changes: [{ when: disable, after: 10s, do: [{ unmount: userpass }] }]
     expect:
@@ -325,6 +327,7 @@ tests:
       - { at: measure, answer: one auth method }
       - { at: method, answer: approle }
       - { at: how, answer: disable }
+      - { at: disable, answer: prod }
       - { at: disable, skip: too many would be logged out }
       - { at: enough, answer: it is over }
     expect:
@@ -338,6 +341,7 @@ tests:
       - { at: measure, answer: one auth method }
       - { at: method, answer: team/auth/userpass }
       - { at: how, answer: disable }
+      - { at: disable, answer: prod }
       - { at: enough, answer: it is over }
     changes: [{ when: disable, after: 10s, do: [{ unmount: team/userpass }] }]
     expect:
@@ -961,7 +965,7 @@ tests:
       outcome: aborted
       commands:
         - kubectl logs -n vault statefulset/vault --all-pods --all-containers --timestamps --tail=-1 >> pods.log
-        - kubectl delete pod -n vault vault-0
+        - kubectl delete pod vault-0 -n vault
 
   - name: there is no time for the logs
     cluster: *leaderless
@@ -974,8 +978,9 @@ tests:
       - { at: measure, answer: one auth method }
       - { at: method, answer: userpass }
       - { at: how, answer: disable }
+      - { at: disable, answer: prod }
       - { at: disable, abort: not everywhere }
-    expect: { outcome: aborted, says: [performance secondaries (other), disabled there too] }
+    expect: { outcome: aborted, says: [disabled there too] }
 
   - name: under Bank-Vaults the operator is stopped and the pods are scaled away, although the seal is Shamir
     cluster:

@@ -25,6 +25,7 @@ tests:
       - { at: revoke, expire: true }
       - { at: revoke, skip: the database is gone }
       - { at: removed, answer: all are removed }
+      - { at: force, answer: prod }
     expect:
       reaches: [force, done]
       gates: [{ step: revoke, outcome: rejected }, { step: revoke, outcome: expired }]
@@ -38,6 +39,7 @@ tests:
       - *repaired
       - &skipped { at: revoke, skip: no token }
       - { at: removed, answer: all are removed }
+      - { at: force, answer: prod }
       - { at: force, skip: no token }
     expect:
       reaches: [end]

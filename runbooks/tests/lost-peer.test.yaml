@@ -426,6 +426,7 @@ tests:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: replace }
+      - { at: joined, answer: prod }
     expect:
       reaches: [joined, next]
       calls: [vault.raft-remove-peer on vault-0]
@@ -442,6 +443,7 @@ tests:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: replace }
+      - { at: joined, answer: prod }
     expect:
       reaches: [joined, next]
       calls: [vault.raft-remove-peer on vault-0]
@@ -457,6 +459,7 @@ tests:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: replace }
+      - { at: joined, answer: prod }
       - { at: joined, skip: the new machine comes on Monday }
       - { at: go_on, answer: false }
     expect:
@@ -490,6 +493,7 @@ tests:
       - { at: gone, confirm: true }
       - { at: remove, by: [approver, second], approve: prod }
       - { at: replace, answer: replace }
+      - { at: joined, answer: prod }
       - { at: start_node, abort: another machine is made ready }
     expect:
       calls: [vault.raft-remove-peer on vault-0]
@@ -629,6 +633,7 @@ tests:
       - { at: wipe, retry: true }
       - { at: wipe, by: approver, reject: copy it first }
       - { at: wipe, skip: by hand }
+      - { at: joined, answer: prod }
       - { at: joined, abort: not now }
     expect:
       reaches: [log]
@@ -658,6 +663,7 @@ tests:
       - { at: wipe, by: [approver, second], approve: prod }
       - { at: wipe, retry: true }
       - { at: wipe, skip: by hand }
+      - { at: joined, answer: prod }
       - { at: joined, abort: not now }
     expect:
       calls: [vault.raft-remove-peer on vault-0]

@@ -127,7 +127,10 @@ tests:
       - { at: start_node, answer: gone }
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
+      - { at: stop, answer: prod }
       - { at: replace, answer: replace }
+      - { at: joined, answer: prod }
+      - { at: joined, answer: prod }
       - { at: saved_by_hand, confirm: true }
     expect:
       reaches: [way, stop, peers, joined, done]
@@ -157,6 +160,7 @@ tests:
       - { at: way, answer: "yes" }
       - { at: bring_back, skip: the volumes are gone }
       - { at: copies, confirm: true }
+      - { at: stop, answer: prod }
       - { at: replace, answer: finish }
       - { at: saved_by_hand, confirm: true }
     expect:
@@ -195,6 +199,7 @@ tests:
       - { at: start_node, answer: gone }
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
+      - { at: stop, answer: prod }
       - { at: peers, skip: vault-1 was found in another rack }
       - { at: keep_recovering, answer: false }
     expect:
@@ -533,6 +538,7 @@ tests:
       - { at: way, answer: "yes" }
       - { at: bring_back, skip: the volumes are gone }
       - { at: copies, confirm: true }
+      - { at: stop, answer: prod }
       - { at: stop, skip: we try something else }
     expect:
       neverReaches: [peers]

@@ -23,6 +23,7 @@ tests:
       - { at: needs, confirm: true }
       - &accepted { at: accept, answer: everything since the snapshot is lost }
       - { at: fetch, confirm: true }
+      - { at: first, answer: prod }
       - { at: data, confirm: true }
       - { at: old_disks, confirm: true }
       - { at: rekey, confirm: true }
@@ -58,6 +59,7 @@ tests:
       - { at: needs, skip: we have it }
       - *accepted
       - { at: fetch, skip: the file is there }
+      - { at: first, answer: prod }
       - { at: data, skip: later }
       - { at: old_disks, skip: they are out of reach }
       - { at: join, skip: the machines come tomorrow }
@@ -100,6 +102,7 @@ tests:
       - { at: needs, confirm: true }
       - *accepted
       - { at: fetch, confirm: true }
+      - { at: first, answer: prod }
       - { at: data, confirm: true }
       - { at: old_disks, confirm: true }
       - { at: rekey, confirm: true }
@@ -129,6 +132,7 @@ tests:
       - { at: needs, confirm: true }
       - *accepted
       - { at: fetch, confirm: true }
+      - { at: first, answer: prod }
       - { at: data, confirm: true }
       - { at: old_disks, confirm: true }
       - { at: rekey, skip: the key holders are asleep }
@@ -150,6 +154,7 @@ tests:
       - { at: needs, confirm: true }
       - { at: accept, answer: everything since the snapshot is lost }
       - { at: fetch, confirm: true }
+      - { at: first, answer: prod }
       - { at: repin, skip: no access to the configuration }
       - { at: data, abort: tomorrow }
     expect: { failures: [{ step: audit, reason: timeout }], outcome: aborted }
@@ -163,7 +168,7 @@ tests:
       - { when: restore, do: [{ restoreOther: vault-0 }] }
       - *halted
       - { when: reopen, do: [{ start: vault-0 }, { unseal: vault-0 }] }
-    people: &prepared [*gone, { at: needs, confirm: true }, *accepted, { at: fetch, confirm: true }]
+    people: &prepared [*gone, { at: needs, confirm: true }, *accepted, { at: fetch, confirm: true }, { at: first, answer: prod }]
     expect:
       reaches: [first, throw_away, restore, halt, reopen, same]
       neverReaches: [data]
@@ -190,6 +195,7 @@ tests:
       - *accepted
       - { at: fetch, confirm: true }
       - { at: quiet, skip: done }
+      - { at: first, answer: prod }
       - { at: first, skip: done }
       - { at: throw_away, skip: done }
     expect:
@@ -275,7 +281,10 @@ tests:
       - { at: needs, confirm: true }
       - *accepted
       - { at: fetch, confirm: true }
+      - { at: first, answer: prod }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
+      - { at: first, answer: prod }
       - { at: first, abort: it begins again from here }
     expect: { reaches: [stop_all, aside], neverReaches: [halt, origin], outcome: aborted }
 
@@ -291,7 +300,9 @@ tests:
       - { at: needs, confirm: true }
       - *accepted
       - { at: fetch, confirm: true }
+      - { at: first, answer: prod }
       - { at: stop_all, skip: not now }
+      - { at: aside, answer: prod }
       - { at: aside, skip: not now }
     expect: { reaches: [stop_all, aside], neverReaches: [halt], outcome: stopped }
 
@@ -306,6 +317,7 @@ tests:
       - { at: needs, confirm: true }
       - *accepted
       - { at: fetch, confirm: true }
+      - { at: first, answer: prod }
       - { at: origin, skip: we do not know }
     expect: { reaches: [old_data], neverReaches: [restore, aside], outcome: stopped }
 
@@ -320,6 +332,7 @@ tests:
       - { at: needs, confirm: true }
       - *accepted
       - { at: fetch, confirm: true }
+      - { at: first, answer: prod }
       - { at: origin, answer: old data }
     expect: { reaches: [old_data], neverReaches: [restore, aside], outcome: stopped }
 
@@ -331,6 +344,7 @@ tests:
       - { at: needs, confirm: true }
       - *accepted
       - { at: fetch, confirm: true }
+      - { at: first, answer: prod }
       - { at: restore, skip: it takes too long }
     expect: { neverReaches: [halt, data], outcome: stopped }
 
@@ -342,6 +356,7 @@ tests:
       - { at: needs, confirm: true }
       - *accepted
       - { at: fetch, confirm: true }
+      - { at: first, answer: prod }
       - { at: halt, skip: later }
       - { at: reopen, skip: the key holders are asleep }
     expect: { neverReaches: [data], outcome: stopped, says: [It is not known whether the restore worked.] }
@@ -358,6 +373,7 @@ tests:
       - { at: needs, confirm: true }
       - *accepted
       - { at: fetch, confirm: true }
+      - { at: first, answer: prod }
       - { at: alone, skip: it was empty a moment ago }
     expect: { neverReaches: [throw_away, restore], failures: [{ step: alone, reason: refused }], outcome: stopped }
 
@@ -371,13 +387,14 @@ tests:
       - { at: needs, confirm: true }
       - *accepted
       - { at: fetch, confirm: true }
+      - { at: first, answer: prod }
       - { at: first, abort: the old volumes were found }
     expect:
       outcome: aborted
       commands:
         - sealwatch snapshot fetch --cluster=prod --from=nightly --snapshot=tuesday.snap prod-30.snap
         - sha256sum prod-30.snap
-        - kubectl patch statefulset vault -n vault --type merge --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' && kubectl scale statefulset vault -n vault --replicas=0
+        - kubectl patch statefulset -n vault vault --type merge --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' && kubectl scale statefulset -n vault vault --replicas=0
         - kubectl patch statefulset vault -n vault --type merge --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' && kubectl scale statefulset vault -n vault --replicas=1
 
   - name: a cluster on PostgreSQL is not rebuilt from a raft snapshot

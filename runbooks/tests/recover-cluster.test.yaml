@@ -28,7 +28,10 @@ tests:
       - { at: start_node, skip: it exits again }
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
+      - { at: stop, answer: prod }
       - { at: replace, answer: replace }
+      - { at: joined, answer: prod }
+      - { at: joined, answer: prod }
       - { at: saved_by_hand, confirm: true }
     changes:
       - { when: stop, after: 10s, do: [{ stop: vault-0 }] }
@@ -44,6 +47,7 @@ tests:
       - { at: start_node, skip: it exits again }
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
+      - { at: stop, answer: prod }
       - { at: peers, abort: the owner takes over }
     changes: [{ when: stop, after: 1s, do: [{ stop: vault-0 }] }]
     expect: { outcome: aborted, says: ["Do not start or unseal vault-1, vault-2 with old data."] }

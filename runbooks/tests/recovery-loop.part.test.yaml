@@ -143,7 +143,7 @@ tests:
     expect:
       outcome: resolved
       failures: [{ step: "restart[0].budget", reason: denied }]
-      commands: [&delete_pod kubectl delete pod -n vault vault-2]
+      commands: [&delete_pod kubectl delete pod vault-2 -n vault]
 
   - name: the KMS is tested again after a restart that fails
     cluster: *sealed
@@ -210,7 +210,7 @@ tests:
     inputs: *suspected
     cluster: { kubernetes: { deny: [get pods, list persistentvolumeclaims] }, faults: *one_stopped }
     changes: [{ when: gone, do: [{ expel: vault-2 }] }]
-    people: [{ at: replace, answer: replace }, { at: joined, abort: tomorrow }]
+    people: [{ at: replace, answer: replace }, { at: joined, answer: prod }, { at: joined, abort: tomorrow }]
     expect:
       outcome: aborted
       failures:
@@ -265,7 +265,7 @@ tests:
         { at: way, skip: unknown },
         { at: bring_back, skip: None of them starts },
         { at: copies, confirm: true },
-        { at: stop, skip: the owner objects },
+        { at: stop, answer: prod }, { at: stop, skip: the owner objects },
       ]
     expect: { outcome: stopped, neverReaches: [peers] }
 
@@ -277,7 +277,7 @@ tests:
         { at: way, skip: unknown },
         { at: bring_back, skip: None of them starts },
         { at: copies, confirm: true },
-        { at: stop, skip: the owner objects },
+        { at: stop, answer: prod }, { at: stop, skip: the owner objects },
       ]
     expect: { outcome: stopped, says: [most survivors lack], neverReaches: [peers] }
 
@@ -301,7 +301,7 @@ tests:
       [
         { at: way, answer: "no" },
         { at: copies, confirm: true },
-        *no_recovery,
+        { at: stop, answer: prod }, *no_recovery,
         { at: keep_recovering, answer: false },
         { at: start_node, abort: tomorrow },
       ]
@@ -318,6 +318,7 @@ tests:
     people:
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
+      - { at: stop, answer: prod }
       - { at: keep_recovering, answer: true }
       - { at: replace, skip: no machines yet }
       - &snapshot { at: new_snapshot, by: approver, approve: true }
@@ -341,14 +342,14 @@ tests:
       [
         { at: way, answer: "no" },
         { at: copies, confirm: true },
-        { at: replace, answer: replace },
-        { at: saved_by_hand, confirm: true },
+        { at: stop, answer: prod }, { at: replace, answer: replace },
+        { at: joined, answer: prod }, { at: joined, answer: prod }, { at: saved_by_hand, confirm: true },
       ]
     expect:
       {
         outcome: resolved,
         neverReaches: [start_node, left_over],
-        says: [<node_id of vault-0>, "The highest index is on vault-0"],
+        says: [Replace each <…>, "The highest index is on vault-0"],
         saysNot: [would have no quorum],
         cluster: { members: *all },
       }
@@ -410,11 +411,12 @@ tests:
       - *wipe
       - { at: wipe, retry: true }
       - { at: wipe, skip: by hand }
+      - { at: joined, answer: prod }
       - { at: joined, abort: tomorrow }
     expect:
       outcome: aborted
       neverReaches: [evict]
-      commands: [kubectl delete pvc -n vault data-vault-2 --wait=false, *delete_pod]
+      commands: [kubectl delete pvc data-vault-2 -n vault --wait=false, *delete_pod]
       gates:
         - { step: wipe, outcome: rejected }
         - { step: wipe, outcome: voided }
@@ -449,6 +451,7 @@ tests:
     people:
       - { at: way, answer: "no" }
       - { at: copies, confirm: true }
+      - { at: stop, answer: prod }
       - { at: replace, answer: finish }
       - { at: new_snapshot, by: approver, reject: not yet }
       - { at: new_snapshot, retry: true }

@@ -497,7 +497,7 @@ tests:
         - kubectl get services,networkpolicies -n vault
         - kubectl patch service -n vault NAME --type merge --patch '{"spec":{"selector":{"incident":"closed"}}}'
         - kubectl get services -n vault -o wide
-        - kubectl delete pod -n vault vault-0
+        - kubectl delete pod vault-0 -n vault
         - kubectl describe pod -n vault vault-1
       says: ["`vault-2` has a new pod"]
       cluster: { sealed: [] }
@@ -647,6 +647,7 @@ tests:
       - { at: full_gone, confirm: true }
       - { at: full_remove, by: [approver, second], approve: prod }
       - { at: full_replace, answer: replace }
+      - { at: full_joined, answer: prod }
       - *credentials
       - *let_in
     expect:

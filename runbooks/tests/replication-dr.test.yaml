@@ -26,9 +26,11 @@ tests:
       - &accepted { at: loss, answer: promote }
       - &fenced { at: fence, answer: it is fenced }
       - &operation { at: operation, confirm: true }
+      - { at: promote, answer: prod }
       - { at: clients, confirm: true }
       - &back { at: old, answer: "it runs, fenced" }
       - { at: demote, confirm: true }
+      - { at: rejoin, answer: prod }
     expect:
       reaches: [promote, promoted, rejoin, done]
       neverReaches: [link, linked, catch_up]
@@ -42,6 +44,7 @@ tests:
       - *accepted
       - *fenced
       - { at: operation, skip: I have one }
+      - { at: promote, answer: prod }
       - { at: clients, skip: later }
       - { at: old, skip: it is gone }
     expect:
@@ -61,11 +64,11 @@ tests:
 
   - name: the command to promote is withdrawn when the primary comes back
     changes: [{ when: promote, after: 10s, do: [{ replication: secondary }] }]
-    people: [*lost, *accepted, *fenced, *operation]
+    people: [*lost, *accepted, *fenced, *operation, { at: promote, answer: prod }]
     expect: { reaches: [promote], neverReaches: [clients], outcome: stopped, says: [the primary has been heard again] }
 
   - name: no client is moved to a cluster that was not promoted
-    people: [*lost, *accepted, *fenced, *operation, { at: promote, skip: Vault refuses }]
+    people: [*lost, *accepted, *fenced, *operation, { at: promote, answer: prod }, { at: promote, skip: Vault refuses }]
     expect:
       reaches: [promoted]
       outcome: stopped
@@ -103,7 +106,7 @@ tests:
 
   - name: a later run offers to bring the old primary back
     cluster: { faults: [{ replication: primary alone }] }
-    people: [*back, { at: demote, skip: it is demoted }, { at: rejoin, skip: tomorrow }]
+    people: [*back, { at: demote, skip: it is demoted }, { at: rejoin, answer: prod }, { at: rejoin, skip: tomorrow }]
     expect: { reaches: [end], neverReaches: [linked, catch_up], outcome: stopped }
 
   - name: a person aborts

@@ -23,12 +23,13 @@ tests:
           - unseal: vault-2
     people: &decided
       - { at: loss, answer: everything since the snapshot is lost }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
       - { at: data, confirm: true }
     expect:
       outcome: resolved
       says: [Do not delete it, Do not stop the node, from the time of the snapshot, The cluster ID is unchanged]
-      commands: [systemctl stop openbao]
+      commands: ["./bao version | grep 'v2.6.2[ ,]' && systemctl stop openbao"]
       cluster: { leader: vault-0, members: [vault-0, vault-1, vault-2], sealed: [] }
 
   - name: a node that unseals itself needs no key holders, and is seen to stop after the restore
@@ -64,7 +65,7 @@ tests:
       - &first_empty { when: first, after: 4s, do: [{ upgrade: { vault-0: 2.6.2 } }, { empty: vault-0 }] }
       - { when: throw_away, after: 4s, do: [{ initialize: vault-0 }, { empty: vault-1 }] }
       - { when: stop_again, after: 4s, do: [{ stop: [vault-0, vault-1] }] }
-    people: [{ at: loss, answer: everything since the snapshot is lost }, { at: aside, confirm: true }]
+    people: [{ at: loss, answer: everything since the snapshot is lost }, { at: aside, answer: prod }, { at: aside, confirm: true }]
     expect: { reaches: [stop_again, begin_again], neverReaches: [restore], outcome: stopped }
 
   - name: another node starts while the restore is open, and is left running
@@ -75,6 +76,7 @@ tests:
       - { when: restore, after: 4s, do: [{ empty: vault-1 }] }
     people:
       - { at: loss, answer: everything since the snapshot is lost }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
       - { at: stop_again, skip: the owner looks first }
     expect: { reaches: [restore, begin_again], neverReaches: [reopen], outcome: stopped }
@@ -89,6 +91,7 @@ tests:
       - { when: halt, after: 2s, do: [{ stop: vault-0 }, { start: vault-0 }] }
     people:
       - { at: loss, answer: everything since the snapshot is lost }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
       - { at: halt, after: 5s, skip: the pod was back at once }
       - { at: data, abort: the owner looks first }
@@ -133,6 +136,7 @@ tests:
       - { when: reopen, after: 4s, do: [{ stop: vault-0 }, { start: vault-0 }, { unseal: vault-0 }] }
     people:
       - { at: loss, answer: everything since the snapshot is lost }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
     expect:
       reaches: [restore, same]
@@ -150,6 +154,7 @@ tests:
       - { when: same, do: [{ stop: vault-0 }] }
     people:
       - { at: loss, answer: everything since the snapshot is lost }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
     expect:
       reaches: [restore, same]
@@ -192,6 +197,7 @@ tests:
       - { when: restore, do: [{ initialize: vault-0 }] }
     people:
       - { at: loss, answer: everything since the snapshot is lost }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
       - { at: throw_away, after: 3s, skip: done }
       - { at: restore, after: 3s, skip: done }
@@ -203,6 +209,7 @@ tests:
 
   - name: an old node leads, so the new standby is emptied, and nothing is lost
     cluster: { version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }, { unseal: vault-1 }] }
+    people: [{ at: "standbys[0].replace", answer: prod }]
     changes:
       - when: "standbys[0].replace"
         after: 4s
@@ -231,6 +238,7 @@ tests:
     cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }] }
     changes: [{ when: "standbys[0].back", after: 1m, do: [{ lag: vault-2 }] }]
     people:
+      - { at: "standbys[0].replace", answer: prod }
       - { at: "standbys[0].replace", skip: not now }
     expect:
       neverReaches: [standbys.unseal, stop_all]
@@ -244,7 +252,7 @@ tests:
       - { when: "standbys[0].replace", nth: 1, after: 4s, do: [{ upgrade: { vault-1: 2.6.2 } }] }
       - { when: "recovery.each[0].key_shares", after: 4s, do: [{ unseal: vault-1 }] }
       - { when: "standbys[0].replace", nth: 2, after: 4s, do: [{ upgrade: { vault-2: 2.6.2 } }, { unseal: vault-2 }] }
-    people: [{ at: "standbys[0].unseal", after: 4s, skip: nobody wakes up }]
+    people: [{ at: "standbys[0].replace", answer: prod }, { at: "standbys[0].unseal", after: 4s, skip: nobody wakes up }, { at: "standbys[0].replace", answer: prod }]
     expect:
       neverReaches: [stop_all, "standbys[1].replace"]
       failures: [{ step: "standbys[0].back", reason: timeout }]
@@ -252,6 +260,7 @@ tests:
 
   - name: a stopped standby, which may have newer data, is started with the version that it has
     cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }, { stop: vault-1 }] }
+    people: [{ at: "standbys[0].replace", answer: prod }]
     changes:
       - { when: recovery.start_node, after: 4s, do: [{ start: vault-1 }] }
       - {
@@ -268,6 +277,7 @@ tests:
 
   - name: a rebuilt standby that exits is started again
     cluster: { version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }] }
+    people: [{ at: "standbys[0].replace", answer: prod }]
     changes:
       - { when: "standbys[0].replace", after: 4s, do: *rebuilt }
       - { when: "standbys[0].unseal", after: 4s, do: [{ stop: vault-1 }] }
@@ -305,9 +315,12 @@ tests:
         do: [{ upgrade: { vault-2: 2.6.2 } }, { empty: vault-2 }, { join: vault-2 }, { unseal: vault-2 }]
     people:
       - { at: loss, answer: everything since the snapshot is lost }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
       - { at: data, confirm: true }
       - { at: last_recovery.replace, answer: replace }
+      - { at: last_recovery.joined, answer: prod }
+      - { at: last_recovery.joined, answer: prod }
     expect: { outcome: resolved, cluster: { members: [vault-0, vault-1, vault-2], sealed: [] } }
 
   - name: pods that do not join after a restore keep the data that was moved aside
@@ -320,6 +333,7 @@ tests:
       - { when: reopen, after: 4s, do: [{ kubernetes: { recreate: [vault-0] } }, { unseal: vault-0 }] }
     people:
       - { at: loss, answer: everything since the snapshot is lost }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
       - { at: data, confirm: true }
       - { at: join, skip: they do not join }
@@ -386,6 +400,7 @@ tests:
       - { at: "standbys[0].remove", by: [approver, second], approve: prod }
       - { at: "standbys[0].remove", retry: true }
       - { at: "standbys[0].remove", skip: we do it by hand }
+      - { at: "standbys[0].replace_pod", answer: prod }
       - { at: "standbys[0].replace_pod", skip: tomorrow }
     expect:
       neverReaches: [standbys.replace, stop_all, "standbys[0].same_pod"]
@@ -430,6 +445,7 @@ tests:
       - { at: "standbys[0].delete", by: [approver, second], approve: prod }
       - { at: "standbys[0].delete", retry: true }
       - { at: "standbys[0].delete", skip: we do it by hand }
+      - { at: "standbys[0].replace_pod", answer: prod }
       - { at: "standbys[0].replace_pod", abort: tomorrow }
     expect:
       neverReaches: [stop_all]
@@ -561,6 +577,7 @@ tests:
       - { at: loss, answer: everything since the snapshot is lost }
       - { at: stop_healing, by: approver, approve: true }
       - { at: scale_down, by: [approver, second], approve: prod }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
       - { at: emptied, answer: true }
       - { at: scale_to_one, by: approver, approve: true }
@@ -624,6 +641,7 @@ tests:
       - { at: scale_down, by: [approver, second], approve: prod }
       - { at: scale_down, retry: true }
       - { at: scale_down, skip: we do it by hand }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
       - { at: emptied, answer: true }
       - { at: scale_to_one, reject: not yet }
@@ -702,9 +720,9 @@ tests:
         - "Self-healing is still stopped."
       commands:
         - &scale_to_zero >-
-          kubectl patch statefulset vault -n vault --type merge
+          kubectl patch statefulset -n vault vault --type merge
           --patch '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}' &&
-          kubectl scale statefulset vault -n vault --replicas=0
+          kubectl scale statefulset -n vault vault --replicas=0
 
   - name: nothing is scaled while self-healing would undo it
     cluster: { kubernetes: { selfHealing: [argocd] } }
@@ -747,6 +765,7 @@ tests:
     people:
       - { at: loss, answer: everything since the snapshot is lost }
       - { at: scale_down, by: [approver, second], approve: prod }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
       - { at: emptied, answer: true }
       - { at: scale_to_one, by: approver, approve: true }
@@ -784,6 +803,7 @@ tests:
     people:
       - { at: loss, answer: everything since the snapshot is lost }
       - { at: scale_down, by: [approver, second], approve: prod }
+      - { at: aside, answer: prod }
       - { at: aside, skip: later }
       - { at: emptied, skip: later }
       - { at: first, abort: the data is still there }
@@ -828,6 +848,7 @@ tests:
 
   - name: the loss of another node withdraws the order to wipe a standby, until that node is back
     cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2 } }] }
+    people: [{ at: "standbys[0].replace", answer: prod }, { at: "standbys[0].replace", answer: prod }]
     changes:
       - { when: "standbys[0].replace", nth: 1, after: 4s, do: [{ stop: vault-2 }] }
       - { when: recovery.start_node, after: 4s, do: [{ start: vault-2 }] }
@@ -837,7 +858,7 @@ tests:
   - name: once an upgraded node becomes active, only a restore is left
     cluster: { seal: awskms, version: 2.6.2, faults: [{ upgrade: { vault-1: 2.7.2, vault-2: 2.7.2 } }] }
     changes: [{ when: "standbys[0].replace", after: 4s, do: [{ lead: vault-2 }] }]
-    people: [{ at: loss, skip: the owner decides }]
+    people: [{ at: "standbys[0].replace", answer: prod }, { at: loss, skip: the owner decides }]
     expect: { outcome: stopped, says: [Do not wipe `vault-1`] }
 
   - name: on PostgreSQL a standby's pod is replaced, and no claim is deleted
@@ -972,6 +993,7 @@ tests:
       - { at: stop_operator, confirm: true }
       - { at: loss, answer: everything since the snapshot is lost }
       - { at: scale_down, by: [approver, second], approve: prod }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
       - { at: emptied, answer: true }
       - { at: scale_to_one, by: approver, approve: true }
@@ -997,6 +1019,7 @@ tests:
       - { at: stop_operator, confirm: true }
       - { at: loss, answer: everything since the snapshot is lost }
       - { at: scale_down, by: [approver, second], approve: prod }
+      - { at: aside, answer: prod }
       - { at: aside, confirm: true }
       - { at: emptied, answer: true }
       - { at: scale_to_one, by: approver, approve: true }

@@ -187,4 +187,4 @@ tests:
   - name: a missing backup destination is named before the rotation
     cluster: { snapshots: null }
     people: [{ at: alone, abort: backups first }]
-    expect: { outcome: aborted, says: ["clusters[].backups", Be ready to back up] }
+    expect: { outcome: aborted, says: [Be ready to back up] }

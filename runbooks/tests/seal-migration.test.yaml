@@ -50,6 +50,7 @@ tests:
       - { at: access, answer: true }
       - { at: present, answer: true }
       - { at: before, by: approver, approve: true }
+      - { at: "prepare[0].migrate", answer: continue }
       - { at: after, by: approver, reject: not now }
       - { at: after, retry: true }
       - { at: after, expire: true }
@@ -120,6 +121,7 @@ tests:
   - name: "without a leader people hear that no snapshot can be taken, and a cluster that stays sealed is refused"
     cluster: { nodes: 1, faults: [{ reseal: { vault-0: transit } }] }
     people:
+      - { at: "pending[0].resume", answer: continue }
       - { at: "pending[0].resume", skip: no key holder }
     expect:
       reaches: [ready]

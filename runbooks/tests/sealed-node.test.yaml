@@ -405,7 +405,7 @@ tests:
       kubernetes: { log: ["core: vault is sealed", "raft: heartbeat"], events: { Unhealthy: Readiness probe failed } }
     changes: [{ when: "each[0].key_shares", do: [{ unseal: vault-2 }] }]
     expect:
-      reaches: [pod, host, events, log, "each[0].its_pod", "each[0].key_shares", done]
+      reaches: [pod, host, events, log, "each[0].key_shares", done]
       neverReaches: [crash]
       outcome: resolved
       says: ["core: vault is sealed"]

@@ -14,6 +14,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
+      - { at: "rolling[1].stop_leader", answer: continue }
     expect:
       reaches: [mounts]
       calls: [vault.snapshot-save on vault-0]
@@ -26,7 +27,7 @@ tests:
         - Point of no return
         - Do not use `step-down`
         - Keep `before-2.7.2.snap`
-      commands: [systemctl stop openbao]
+      commands: ["./bao version | grep 'v2.7.2[ ,]' && systemctl stop openbao && install -m 0755 ./bao /usr/bin/"]
       cluster: { leader: vault-1, sealed: [] }
 
   - name: all are upgraded already
@@ -41,6 +42,7 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].stop_leader", answer: continue }
     expect:
       reaches: ["rolling[0].stop_leader", "rolling[0].swap_leader"]
       neverReaches: [rolling.swap, rolling.unseal]
@@ -80,7 +82,9 @@ tests:
         ]
       outcome: resolved
       says: ["`vault-1` is already active with 1.21.2"]
-      commands: [systemctl stop vault, install -m 0755 ./vault /usr/bin/, setcap cap_ipc_lock=+ep /usr/bin/vault]
+      commands:
+        - "./vault version | grep 'v1.21.2[ ,]' && systemctl stop vault && install -m 0755 ./vault /usr/bin/"
+        - setcap cap_ipc_lock=+ep /usr/bin/vault
       cluster: { leader: vault-1 }
 
   - name: nobody wants the snapshot, so it is said that there is no way back, and the run is given up
@@ -141,6 +145,7 @@ tests:
       - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[1].works", answer: "yes" }
       - { at: "rolling[2].works", answer: "yes" }
+      - { at: "rolling[2].stop_leader", answer: continue }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -234,6 +239,7 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].stop_leader", answer: continue }
       - { at: "rolling[0].works", answer: "yes" }
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -247,6 +253,7 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].stop_leader", answer: continue }
       - { at: "rolling[0].stop_leader", skip: later }
     expect:
       neverReaches: [rolling.took_over, rolling.swap_leader]
@@ -347,6 +354,7 @@ tests:
       - { at: snapshot, approve: true }
       - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].stop_leader", answer: continue }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -363,6 +371,7 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].stop_leader", answer: continue }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -380,6 +389,7 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].stop_leader", answer: continue }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -419,6 +429,7 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].stop_leader", answer: continue }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -445,6 +456,7 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].stop_leader", answer: continue }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -526,6 +538,7 @@ tests:
       - { at: "rolling[0].restart", by: approver, approve: true }
       - { at: "rolling[0].restart", retry: true }
       - { at: "rolling[0].restart", skip: we do it by hand }
+      - { at: "rolling[0].stop_leader", answer: continue }
       - { at: resume, reject: not yet }
       - { at: resume, retry: true }
       - { at: resume, expire: true }
@@ -713,6 +726,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: storage_backup, confirm: true }
+      - { at: "rolling[1].stop_leader", answer: continue }
     expect:
       calls: []
       outcome: resolved
@@ -725,6 +739,7 @@ tests:
     people:
       - { at: rehearsed, confirm: true }
       - { at: storage_backup, skip: its snapshot agent has just run }
+      - { at: "rolling[1].stop_leader", answer: continue }
     expect: { outcome: resolved, says: [A rollback needs a backup of consul] }
 
   - name: the order to stop the leader is withdrawn while a standby is down, and comes back with it
@@ -740,6 +755,7 @@ tests:
       - { at: "rolling[0].works", answer: "yes" }
       - { at: "rolling[0].stop_leader", answer: continue }
       - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].stop_leader", answer: continue }
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -757,6 +773,7 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].stop_leader", answer: continue }
       - { at: "rolling[0].swap_leader", skip: it exits again }
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -821,7 +838,7 @@ tests:
       - { when: "rolling[0].stop_leader", after: 4s, do: [{ stop: vault-0 }] }
       - { when: "rolling[0].swap_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
       - { when: "rolling[0].unseal", after: 4s, do: [{ unseal: vault-0 }] }
-    people: [{ at: rehearsed, confirm: true }, { at: snapshot, by: approver, approve: true }]
+    people: [{ at: rehearsed, confirm: true }, { at: snapshot, by: approver, approve: true }, { at: "rolling[0].stop_leader", answer: continue }]
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]
@@ -928,6 +945,7 @@ tests:
       - { at: rehearsed, confirm: true }
       - { at: snapshot, approve: true }
       - { at: "rolling[0].works", answer: "yes" }
+      - { at: "rolling[0].stop_leader", answer: continue }
       - { at: "rolling[0].swap_leader", after: 10s, skip: it exits again }
       - { at: "rolling[0].recovery.start_node", skip: it exits again }
       - { at: "rolling[0].recovery.works", answer: no }

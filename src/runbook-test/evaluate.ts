@@ -3,23 +3,20 @@ import { definitionPath } from "../runbook/steps.ts";
 import { briefingOf } from "../runs/engine/briefing.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import type { TestExecution } from "./execute.ts";
-import { toReleasedWording, toCurrentWording, inExpectedForm } from "./released-quotes.ts";
 import type { CrashPoint } from "./environment/test-environment.ts";
 import type { Expectation } from "./test-file.ts";
 
 export function evaluateExecution(
   execution: TestExecution,
   expected: Expectation,
-  isOnPath: (step: string) => boolean = () => true,
 ): readonly Difference[] {
   const problems = problemsIn(execution);
   // An execution that stopped early differs in everything that follows, and those differences would hide the cause.
   if (problems.length > 0) return problems;
   const facts = actualResultsOf(execution);
-  const says = expected.says.filter((quote) => !isQuoteOf(execution.outputs.map(oneLine), quote));
   return [
     ...compareReached(expected, facts.path),
-    ...compare({ ...expected, says }, { ...facts, path: pathToCompare(execution, expected).filter(isOnPath) }),
+    ...compare(expected, { ...facts, path: pathToCompare(execution, expected) }),
   ];
 }
 
@@ -240,7 +237,7 @@ export function compare(expected: Expectation, facts: ActualResults): readonly D
       : compareLists(
           "commands",
           expected.commands,
-          inExpectedForm(facts.commands, expected.commands).slice(0, Math.max(1, expected.commands.length)),
+          facts.commands.slice(0, Math.max(1, expected.commands.length)),
         )),
     ...clusterEnd(expected, facts),
   ];
@@ -255,20 +252,14 @@ function compareLists(what: string, expected: readonly string[], got: readonly s
 }
 
 function compareTexts({ says, saysNot }: Expectation, { said: texts }: ActualResults): readonly Difference[] {
-  const missing = says.filter((quote) => !isQuoteOf(texts, quote));
-  const unwanted = saysNot.filter((text) => texts.some((each) => each.includes(oneLine(text))));
+  const wasSaid = (quote: string): boolean => texts.some((text) => text.includes(oneLine(quote)));
+  const missing = says.filter((quote) => !wasSaid(quote));
+  const unwanted = saysNot.filter(wasSaid);
   const lines = missing.flatMap((wanted) => [`- ${wanted}`, ...mostSimilar(wanted, texts).map((text) => `+ ${text}`)]);
   return [
     ...(lines.length === 0 ? [] : [{ what: "says", lines }]),
     ...(unwanted.length === 0 ? [] : [{ what: "saysNot", lines: unwanted.map((line) => `+ ${line}`) }]),
   ];
-}
-
-/** Not for `saysNot`: a runbook's own text may have had today's phrase all along, and its test must keep passing. */
-function isQuoteOf(texts: readonly string[], quote: string): boolean {
-  const wordings = [oneLine(quote), oneLine(toCurrentWording(oneLine(quote)))];
-  const hasQuote = (text: string): boolean => wordings.some((wording) => text.includes(wording));
-  return texts.some(hasQuote) || texts.map(toReleasedWording).some(hasQuote);
 }
 
 /** The text that shares the most words with the wanted one; empty if no text shares any. */

@@ -2,7 +2,6 @@ import type { RunEvent } from "../runs/engine/events.ts";
 import { initialRun, replay } from "../runs/engine/evolve.ts";
 import type { FinishedRun, OpenRun, Run } from "../runs/engine/run.ts";
 import { getUser } from "./users.ts";
-import { withOutputRecording } from "./outputs.ts";
 import { createScriptedUsers, describeRunState, type UserDriver } from "./scripted-users.ts";
 import { createInstance, type Instance } from "./environment/instance.ts";
 import type { FinalClusterState } from "./environment/simulated-cluster.ts";
@@ -21,13 +20,9 @@ export type TestExecution = {
   readonly events: readonly RunEvent[];
   readonly run: OpenRun | FinishedRun | undefined;
   readonly calls: readonly RecordedCall[];
-  /** The outputs of steps without a text of their own, as `name: value` pairs. `says` matches these too. */
-  readonly outputs: readonly string[];
   readonly cluster: FinalClusterState;
   /** Errors during the execution, as sentences. */
   readonly problems: readonly string[];
-  /** The refusals that the test expects and that were never tried. */
-  readonly unchecked?: readonly string[] | undefined;
   /** The events, in the batches in which they were stored. */
   readonly appends: readonly (readonly RunEvent[])[];
   readonly boundaries: Boundaries;
@@ -72,14 +67,13 @@ class TestExecutor {
   readonly #environment: TestEnvironment;
   readonly #people: UserDriver;
   readonly #problems: string[] = [];
-  readonly #outputs = new Set<string>();
   #instance: Instance;
   #instances = 1;
   #left = false;
   #known: { readonly count: number; readonly run: Run } = { count: 0, run: initialRun };
 
   constructor(prepared: PreparedTest, environment: TestEnvironment, people: UserDriver) {
-    this.#prepared = { ...prepared, compile: withOutputRecording(prepared, this.#outputs) };
+    this.#prepared = prepared;
     this.#environment = environment;
     this.#people = people;
     this.#instance = this.#open();
@@ -133,10 +127,8 @@ class TestExecutor {
       events,
       run,
       calls,
-      outputs: [...this.#outputs],
       cluster: cluster.now(),
       problems: this.#problems.length > 0 ? this.#problems : this.#people.leftOver(run),
-      unchecked: this.#people.unchecked?.(),
       appends: this.#environment.appends(),
       boundaries: { appends: this.#environment.appends().length, calls: this.#environment.callSteps().length },
       callSteps: this.#environment.callSteps(),

@@ -1,5 +1,4 @@
 import type { Actor } from "../people/access/person.ts";
-import { CONTINUE, requiredPhrase } from "../runs/engine/guard.ts";
 import type { OpenRun, Phase } from "../runs/engine/run.ts";
 import type { RunRequest } from "../runs/runner/ports.ts";
 import { getUser } from "./users.ts";
@@ -30,7 +29,7 @@ export function requestOf(interaction: Interaction, by: Actor, { run, users }: R
     case "confirm":
       return { ...common, type: "confirm-manual", step };
     case "answer":
-      return { ...common, type: "answer", step, value: answerOf(interaction, run) };
+      return { ...common, type: "answer", step, value: text };
     case "retry":
       return { ...common, type: "retry", step, ...(interaction.retry === true ? {} : { reason: text }) };
     case "reopen":
@@ -56,7 +55,3 @@ function shownPlanHash(phase: Phase): { readonly planHash?: string } {
   return phase.name === "gate" ? { planHash: phase.gate.planHash } : {};
 }
 
-/** `continue` passes every point of no return, because an included runbook may begin to ask for the cluster's name. */
-function answerOf({ answer, refused }: Interaction, run: OpenRun): string {
-  return (answer === CONTINUE && refused === undefined && requiredPhrase(run)) || String(answer);
-}

@@ -1,21 +1,7 @@
-import { CONTINUE, isWithdrawn } from "../runs/engine/guard.ts";
-import type { AskingPhase, ManualPhase, OpenRun, Phase } from "../runs/engine/run.ts";
+import { isWithdrawn } from "../runs/engine/guard.ts";
+import type { OpenRun, Phase } from "../runs/engine/run.ts";
 import { currentAnswerSpec } from "../runs/engine/task-answers.ts";
 import { actionsOf, type UserAction, type Interaction } from "./test-file.ts";
-
-/** A test need not script the confirmation of a point of no return, which an included runbook may gain at any time. */
-export function unscriptedConfirmation({ phase }: OpenRun, next: Interaction | undefined): Interaction | undefined {
-  if (phase.name !== "asking" || phase.guard === undefined) return undefined;
-  const isScripted = next?.at === phase.step && next.answer !== undefined;
-  return isScripted ? undefined : { at: phase.step, by: "starter", answer: CONTINUE };
-}
-
-export function defaultInteraction(phase: AskingPhase | ManualPhase): Interaction {
-  const here = { at: phase.step, by: "starter" };
-  if (phase.name === "manual") return { ...here, confirm: true };
-  const answer = "default" in phase.answer ? phase.answer.default : undefined;
-  return answer === undefined ? { ...here, skip: "the test has no answer" } : { ...here, answer };
-}
 
 export function actionOf(interaction: Interaction): UserAction {
   const [action] = actionsOf(interaction);

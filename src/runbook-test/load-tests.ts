@@ -18,7 +18,6 @@ import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import { compileProgram } from "../runs/runner/compile-program.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
 import type { CustomCalls } from "./scripted-response.ts";
-import { withCurrentPaths } from "./shipped-steps.ts";
 import { createUsers } from "./users.ts";
 import { readTestFile } from "./read-test-file.ts";
 import type { RunbookTestFile, PreparedTest } from "./test-file.ts";
@@ -126,7 +125,7 @@ function suiteOf(file: string, written: RunbookTestFile, { entry, own, registry 
     entry,
     compile,
     tests: tests.map((test) => ({
-      test: withCurrentPaths(test, entry),
+      test,
       entry,
       compile,
       ...registry,

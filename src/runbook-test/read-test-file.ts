@@ -8,7 +8,6 @@ import type { CustomCalls } from "./scripted-response.ts";
 import { NODE_CHANGES, type Change } from "./change.ts";
 import { checkResponses, type Problem } from "./check-responses.ts";
 import { createUsers } from "./users.ts";
-import { isGone, isRemoved } from "./shipped-steps.ts";
 import { nodeNames, RunbookTestFile, type TestCase } from "./test-file.ts";
 import { settingOf, type ClusterSetting } from "./cluster-setting.ts";
 
@@ -99,17 +98,17 @@ function ofTest(test: TestCase, { at, users, entry, shared }: TestContext): read
       ...changeProblems(all, [...at, "changes", index, "do"], nodes),
     ]),
     ...test.people.flatMap((interaction, index) => [
-      ...(isGone(entry, interaction.at) ? [] : step(interaction.at, "people", index, "at")),
+      ...step(interaction.at, "people", index, "at"),
       ...[interaction.by].flat().flatMap((name) => person(name, "people", index, "by")),
       ...(interaction.assign === undefined ? [] : person(interaction.assign, "people", index, "assign")),
     ]),
-    ...path.flatMap((each, index) => (isGone(entry, each) ? [] : step(each, "expect", "path", index))),
+    ...path.flatMap((each, index) => step(each, "expect", "path", index)),
     ...(["reaches", "neverReaches"] as const).flatMap((key) =>
       (test.expect[key] ?? []).flatMap((each, index) => reachProblems(each, [...at, "expect", key, index], entry)),
     ),
     ...gates.flatMap((gate, index) => step(gate.step, "expect", "gates", index, "step")),
     ...failures.flatMap((failure, index) =>
-      isGone(entry, failure.step) ? [] : step(failure.step, "expect", "failures", index, "step"),
+      step(failure.step, "expect", "failures", index, "step"),
     ),
     ...nodeProblems(
       [cluster?.leader ?? "none", ...(cluster?.sealed ?? []), ...(cluster?.members ?? [])],
@@ -164,7 +163,7 @@ function inputProblems(inputs: object, at: DocumentPath, { runbook }: CatalogEnt
 }
 
 function stepProblems(path: string, at: DocumentPath, entry: CatalogEntry): readonly Problem[] {
-  if (stepAtPath(entry, path) !== undefined || isRemoved(entry, path)) return [];
+  if (stepAtPath(entry, path) !== undefined) return [];
   const known = allSteps(entry).map((each) => each.path);
   const message = `there is no step "${definitionPath(path)}" in ${entry.runbook.id}${suggestion(path, known)}`;
   return [{ path: at, rule: "unknown-step", message }];
@@ -175,7 +174,7 @@ function stepProblems(path: string, at: DocumentPath, entry: CatalogEntry): read
  */
 function reachProblems(path: string, at: DocumentPath, entry: CatalogEntry): readonly Problem[] {
   const unknown = stepProblems(path, at, entry);
-  if (unknown.length > 0 || isRemoved(entry, path)) return unknown;
+  if (unknown.length > 0) return unknown;
   const withoutRounds = path.replaceAll(/\[(?:0|[1-9]\d*)\](?=[.])/gu, (round, index: number) =>
     "forEach" in (stepAtPath(entry, path.slice(0, index)) ?? {}) ? "" : round,
   );

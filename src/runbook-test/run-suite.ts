@@ -5,8 +5,6 @@ import { describeCrash, evaluateCrash, oneLine, textsOf, type Difference, evalua
 import type { TestSuite } from "./load-tests.ts";
 import { executeTest, type TestExecution } from "./execute.ts";
 import { crashPoints, type CrashPoint } from "./environment/test-environment.ts";
-import { withoutLeadingStart } from "./released-triggers.ts";
-import { isInShipped, isUnknownRecovery, withoutShippedSteps } from "./shipped-steps.ts";
 import type { PreparedTest } from "./test-file.ts";
 
 /** A failed execution, with everything needed to see why it failed. */
@@ -26,8 +24,6 @@ type TestResult = {
   readonly crashes: number;
   /** How many of those executions ended with a call whose effect people had to check. */
   readonly leftToPeople: number;
-  /** The expected refusals that were not tested, because the shipped runbook no longer prompts at their steps. */
-  readonly unchecked?: readonly string[];
 };
 
 export type SuiteResult = {
@@ -62,43 +58,19 @@ export async function runSuite(suite: TestSuite, options: SuiteOptions): Promise
   return { file, runbook: entry.runbook.id, tests, coverage };
 }
 
-/**
- * Compares an execution with the test's expectations, ignoring what differs between releases of the shipped runbooks.
- */
-function evaluateTest(execution: TestExecution, prepared: PreparedTest): readonly Difference[] {
-  const { entry, test } = prepared;
-  const events = withoutLeadingStart(prepared, execution.events).filter(
-    (event) => !("failure" in event && isUnknownRecovery(prepared, event.step)),
-  );
-  const run = execution.run && {
-    ...execution.run,
-    gates: execution.run.gates.filter(({ gate }) => !isUnknownRecovery(prepared, gate.step)),
-  };
-  return evaluateExecution(
-    { ...execution, events, run },
-    withoutShippedSteps(test.expect, entry, events),
-    (step) => !isInShipped(entry, step),
-  );
-}
-
 async function resultOf(
   prepared: PreparedTest,
   execution: TestExecution,
   { crashEverywhere }: SuiteOptions,
 ): Promise<TestResult> {
   const { name } = prepared.test;
-  const differences = evaluateTest(execution, prepared);
+  const differences = evaluateExecution(execution, prepared.test.expect);
   if (differences.length > 0) {
     const failure = { crash: undefined, point: undefined, differences, timeline: formatTimeline(execution.events) };
     return { name, flops: [failure], crashes: 0, leftToPeople: 0 };
   }
-  const { unchecked = [] } = execution;
-  const passed = { name, ...(unchecked.length > 0 && { unchecked }) };
-  if (!crashEverywhere) return { ...passed, flops: [], crashes: 0, leftToPeople: 0 };
-  return {
-    ...passed,
-    ...(await crashAt(crashPoints(execution.boundaries), prepared, execution)),
-  };
+  if (!crashEverywhere) return { name, flops: [], crashes: 0, leftToPeople: 0 };
+  return { name, ...(await crashAt(crashPoints(execution.boundaries), prepared, execution)) };
 }
 
 /** Runs a test again for each of these points. `whole` is its execution without a crash. */
@@ -129,13 +101,11 @@ export function formatTestResult({
   flops: failures,
   crashes,
   leftToPeople,
-  unchecked = [],
 }: TestResult): readonly string[] {
   const killed =
     crashes === 0 ? "" : ` (killed ${crashes} times${leftToPeople === 0 ? "" : `, ${leftToPeople} left to people`})`;
   return [
     `${failures.length === 0 ? "ok    " : "FAILED"} ${name}${killed}`,
-    ...unchecked.map((interaction) => `  not checked, because this step is no longer asked here: ${interaction}`),
     ...failures.flatMap(formatFailure),
   ];
 }

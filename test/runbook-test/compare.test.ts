@@ -30,21 +30,6 @@ describe("compare", () => {
     expect(compare(expected, facts)).toEqual([]);
   });
 
-  it.each([
-    ["db-7 (leads): ends in 12d", "db-7 (active): expires in 12d, on Friday."],
-    ["the seal took\n12 ms a call", "`kms`: seal call 12 ms (average of 3)"],
-    ["the device syslog alone 12 ms", "audit took 13 of 14 ms per request (device syslog 12 ms)"],
-    ["nodes of c12 run with their data", "Too few nodes of c12 are available: there is no leader."],
-    ["request to c12 that it must", "It takes a second or more for even a small audited request to c12."],
-    ["db-12 serves", "db-12 is the only node, so its restart is an outage"],
-    ["our lease ends in 12d", "Hurry: our lease ends in 12d."],
-  ])("finds the released quote %j, unless its value is wrong", (quote, today) => {
-    const quoting = { ...expected, says: [quote] };
-
-    expect(compare(quoting, { ...facts, said: [today] })).toEqual([]);
-    expect(compare(quoting, { ...facts, said: [today.replace("12", "21")] })).toMatchObject([{ what: "says" }]);
-  });
-
   const others: readonly { name: string; facts: Partial<ActualResults>; what: string; lines: readonly string[] }[] = [
     { name: "another path", facts: { path: ["look"] }, what: "path", lines: ["  look", "- remove"] },
     { name: "another end", facts: { outcome: "stopped" }, what: "outcome", lines: ["- resolved", "+ stopped"] },

@@ -1,59 +1,64 @@
-import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "@jest/globals";
-import { loadTests } from "../../src/runbook-test/load-tests.ts";
-import { readTestFile } from "../../src/runbook-test/read-test-file.ts";
-import { runSuite, formatTestResult } from "../../src/runbook-test/run-suite.ts";
+import { differences, own } from "../runbook/assembly/folder.ts";
 
-const file = fileURLToPath(new URL("../fixtures/runbook-test-shipped/outer.test.yaml", import.meta.url));
-const { suites, findings } = await loadTests([file]);
-const [own] = suites;
-if (own === undefined) throw new Error(JSON.stringify(findings));
-const entry = { ...own.entry, shippedIncludes: ["inner"] };
-const shipped = { ...own, entry, tests: own.tests.map((test) => ({ ...test, entry })) };
+const including = (runbook: string) => own(`steps: [{ id: fix, include: ${runbook} }]`);
+const waitsAt = (step: string) => [
+  expect.stringMatching(new RegExp(`"${step}" \\(\\w+\\) and waits for a human`, "u")),
+];
+const RESOLVED = { outcome: "resolved" };
 
-async function report(suite: Parameters<typeof runSuite>[0], name: string): Promise<string> {
-  const { tests } = await runSuite(suite, { crashEverywhere: true, wanted: (each) => each === name });
-  return tests.flatMap(formatTestResult).join("\n");
-}
-
-describe("people inside an included shipped runbook", () => {
-  it.each(["questions and tasks that nobody is listed for", "another order", "an abort at a task that is not asked"])(
-    "%s: passes there, and fails in the team's own",
-    async (name) => {
-      expect(await report(shipped, name)).toMatch(/^ok/u);
-      expect(await report(own, name)).toContain("waits for a human");
-    },
-  );
-
+describe("a runbook test answers nothing by itself", () => {
   it.each([
-    ["nobody at the gate", '"inc.move" (gate) and waits for a human'],
-    ["nobody at the team's task", '"ticket" (manual) and waits for a human'],
-    ["a scene too many at the team's task", "the run never came to"],
-    ["a task that is not asked", 'never came to where starter does "confirm" at "inc.announce"'],
-    ["a refusal that is not tried", 'never came to where viewer does "confirm" at "inc.announce"'],
-    ["an approval that is not asked for", 'never came to where approver does "approve" at "inc.move"'],
-    ["a call that is not made", "- vault.step-down on vault-0"],
-  ])("%s: fails", async (name, why) => {
-    expect(await report(shipped, name)).toContain(why);
+    ["a task", "manual: Work."],
+    ["a question with a default", "ask: Now?, answer: { type: bool, default: true }"],
+  ])("%s", async (_name, step) => {
+    expect(await differences(own(`steps: [{ id: a, ${step} }]`), { expect: RESOLVED })).toEqual(waitsAt("a"));
   });
 
-  it("may be listed at a step that is gone", () => {
-    const test = { name: "gone", people: [{ at: "inc.gone", confirm: true }], expect: { outcome: "resolved" } };
-    const source = { file, id: "outer", text: JSON.stringify({ runbook: "outer", tests: [test] }) };
-    expect(readTestFile({ ...source, entry }).ok).toBe(true);
-    expect(readTestFile({ ...source, entry: own.entry })).toMatchObject({ findings: [{ rule: "unknown-step" }] });
+  it("a point of no return", async () => {
+    const remedy = "{ kind: restart, node: vault-2, irreversible: It is final. }";
+    const files = own(`steps: [{ id: a, manual: Restart it., remedy: ${remedy} }]`);
+    const done = { at: "a", confirm: true };
+
+    expect(await differences(files, { people: [done], expect: RESOLVED })).toEqual(waitsAt("a"));
+    expect(await differences(files, { people: [{ at: "a", answer: "continue" }, done], expect: RESOLVED })).toEqual([]);
+  });
+
+  it("a question of a shipped runbook", async () => {
+    const found = await differences(including("emergency-seal"), { expect: { outcome: "stopped" } });
+    expect(found).toEqual(waitsAt("fix.measure"));
+  });
+
+  it("a gate of the recovery loop", async () => {
+    const people = [
+      { at: "fix.start_node", answer: "gone" },
+      { at: "fix.gone", confirm: true },
+    ];
+    const test = { cluster: { faults: [{ stop: "vault-2" }] }, people, expect: { outcome: "stopped" } };
+    expect(await differences(including("lost-peer, with: { node: vault-2 }"), test)).toEqual(waitsAt("fix.remove"));
   });
 });
 
-describe("a test that was written for release 1.0.0", () => {
-  it("passes with entries at steps that are no longer asked, and reports a refusal that was not tried", async () => {
-    const path = fileURLToPath(new URL("../fixtures/runbook-test-shipped/sealing.test.yaml", import.meta.url));
-    const [suite] = (await loadTests([path])).suites;
-    const { tests } = await runSuite(suite, { crashEverywhere: false, wanted: () => true });
+describe("a runbook test overlooks nothing in a shipped runbook", () => {
+  const files = including("lost-peer, with: { node: vault-2 }");
+  const cluster = { kubernetes: { deny: ["get pods"] }, faults: [{ stop: "vault-2" }] };
+  const abort = { at: "fix.start_node", abort: "enough" };
+  const expected = { outcome: "aborted" };
 
-    expect(tests.flatMap(formatTestResult)).toEqual([
-      "ok     the checklist comes before the gate",
-      '  not checked, because this step is no longer asked here: viewer does "confirm" at "inc.holders"',
+  it("a failed step", async () => {
+    const found = await differences(files, { cluster, people: [abort], expect: expected });
+    expect(found).toEqual([expect.stringMatching(/^failures: \+ step: fix\.\w+, reason: denied/u)]);
+  });
+
+  it("an entry that the run never reaches", async () => {
+    const people = [abort, { at: "fix.gone", confirm: true }];
+    expect(await differences(files, { cluster, people, expect: expected })).toEqual([
+      expect.stringMatching(/never came to .*"fix\.gone"/u),
     ]);
+  });
+
+  it("a step that does not exist", async () => {
+    const people = [{ at: "fix.silent_too", confirm: true }];
+    expect(await differences(files, { people, expect: expected })).toContain("not loaded");
   });
 });

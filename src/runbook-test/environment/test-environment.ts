@@ -13,7 +13,6 @@ import type { SimulatedRequest } from "../../sandbox/vault/node-server.ts";
 import { loadNodeVault } from "../../vault/node-vault.ts";
 import type { Change } from "../change.ts";
 import { roundAt } from "../rounds.ts";
-import { orphanedTriggers, releasedPath, type ChangeTrigger } from "../released-triggers.ts";
 import type { ChangeAt, PreparedTest } from "../test-file.ts";
 import { TOKENS, type Reply } from "./in-process-transport.ts";
 import { createScript, type Script } from "./script.ts";
@@ -146,6 +145,7 @@ type EnvironmentOptions = Pick<TestEnvironment, "time" | "cluster" | "simulation
   readonly prepared: PreparedTest;
   readonly crash: CrashPoint | undefined;
 };
+type ChangeTrigger = { readonly step: string; readonly is: ChangeAt["is"] };
 type AttemptEvent = Extract<RunEvent, { type: "StepAttempted" }>;
 
 class InMemoryEnvironment implements TestEnvironment {
@@ -208,7 +208,7 @@ class InMemoryEnvironment implements TestEnvironment {
       this.script.follow(event);
       // A step that one round leaves out may still come in the next.
       if (event.type === "StepSkipped" && isHiddenEvent(this.#prepared.entry, event)) continue;
-      await this.#react([...triggersOf(event, this.events), ...orphanedTriggers(this.#prepared, event, this.#waiting)]);
+      await this.#react(triggersOf(event, this.events));
     }
     return this.#diesAt("append", this.#appends.length) !== undefined;
   };
@@ -280,9 +280,7 @@ class InMemoryEnvironment implements TestEnvironment {
     const due = this.#waiting.filter(
       (change) =>
         moments.some(
-          ({ step, is }) =>
-            is === change.is && [step, releasedPath(this.#prepared, step, this.events)].includes(change.when),
-        ) && isItsTurn(change, this.events),
+          ({ step, is }) => is === change.is && step === change.when        ) && isItsTurn(change, this.events),
     );
     this.#waiting = this.#waiting.filter((change) => !due.includes(change));
     for (const { after, do: all } of due) {

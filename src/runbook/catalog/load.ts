@@ -21,8 +21,6 @@ export type CatalogEntry = LintedRunbook & {
    * which runbook an alert gets.
    */
   readonly extends?: string;
-  /** The ids of the included runbooks that are shipped with sealwatch. Absent if this runbook is shipped too. */
-  readonly shippedIncludes?: readonly string[];
 };
 
 export type Runbooks = ReadonlyMap<string, CatalogEntry>;
@@ -88,14 +86,10 @@ export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog>
   const unread = wanted.filter((name) => !reused.has(name));
   const files = await readFiles(unread, { known, filesNamed, duplicateOf, readText });
   const lint = createFileLinter(files, { ...source, reused }, listing.all.filter(isRunbookFile));
-  const hasShipped = (name: string): boolean => reused.has(name) || isReadFromShipped(files.get(name));
   const [runbooks, parts] = [new Map<string, CatalogEntry>(), new Map<string, CatalogEntry>()];
   for (const name of wanted) {
     const locations = locationsOf(name);
-    const location = {
-      ...locationOf(locations, files.get(name)),
-      ...shippedIn(lint(name), locations[0].file, hasShipped),
-    };
+    const location = locationOf(locations, files.get(name));
     const findings = addRunbook(name, location, lint, isPartFile(name) ? parts : runbooks);
     if (findings.length > 0) broken.push({ ...namesOf(name, files), ...locations[0], findings });
   }
@@ -134,20 +128,6 @@ function findLocations(name: string, listing: Listing, directory: string, isWant
 function locationOf([top, ...below]: FileLocations, read: ReadFile | undefined): FileLocation {
   const base = read?.ok === true ? below[read.extensions.length - 1] : undefined;
   return base === undefined ? top : { ...base, file: top.file, extends: base.file };
-}
-
-function shippedIn(
-  linted: ReturnType<FileLinter>,
-  file: string,
-  hasShipped: (name: string) => boolean,
-): Pick<FileLocation, "shippedIncludes"> {
-  if (!linted.ok || isShipped(file)) return {};
-  const shippedIncludes = Object.keys(linted.entry.included).filter((id) => hasShipped(`${id}.yaml`));
-  return shippedIncludes.length === 0 ? {} : { shippedIncludes };
-}
-
-function isReadFromShipped(read: ReadFile | undefined): boolean {
-  return read?.ok === true && isShipped(read.parsed.file);
 }
 
 export function isShipped(file: string): boolean {

@@ -133,27 +133,11 @@ describe("steps at before-recovery of no-leader", () => {
   });
 });
 
-describe("a team's test of a runbook that includes a shipped one", () => {
-  const withPath = (...path: string[]) => ({ ...UNSEALED, expect: { outcome: "resolved", path } });
-
-  it("passes whatever has become of the shipped steps in its path", async () => {
-    expect(await differences(WRAPPER, withPath("fix", "fix.done", "fix.gone", "fix.lost[0].too"))).toEqual([]);
-  });
-
-  it("is still held to its own steps, and to those of its own includes", async () => {
-    expect(await differences(WRAPPER, withPath("fix.done"))).toEqual(["path: + fix"]);
-    const replaced = (own("steps: [{ id: a, say: x }]")["own"] ?? "").replace("id: own", "id: first-look");
-    const files = { ...own("steps: [{ id: look, include: first-look }]"), "first-look": replaced };
-    const found = await differences(files, { expect: { outcome: "resolved", path: ["look", "look.gone"] } });
-    expect(found.join()).toContain('there is no step "look.gone"');
-  });
-});
-
 describe("a check without a text", () => {
-  it("shows its sentence, and a test may still expect its outputs", async () => {
+  it("shows its sentence", async () => {
     const files = own("steps: [{ id: a, check: vault.leader }]");
     const saying = (...says: string[]) => ({ expect: { outcome: "resolved", says } });
-    expect(await differences(files, saying("vault-0 is the active node.", "known: true · node: vault-0"))).toEqual([]);
-    expect(await differences(files, saying("known: false"))).toHaveLength(1);
+    expect(await differences(files, saying("vault-0 is the active node."))).toEqual([]);
+    expect(await differences(files, saying("known: true"))).toHaveLength(1);
   });
 });

@@ -165,32 +165,6 @@ describe("a point in a part", () => {
   });
 });
 
-describe("a team's test that does not know the recovery loop", () => {
-  it.each([
-    ["deliberate", []],
-    ["misspelt", expect.arrayContaining(["not loaded"])],
-  ])("may name a missing step only if it was released: %s", async (id, found) => {
-    const [at, nodes] = [`fix.${id}`, ["vault-1", "vault-2"]];
-    const test = {
-      cluster: { faults: [{ seal: nodes }] },
-      changes: [{ when: at, do: [{ unseal: nodes }] }],
-      people: [{ at, confirm: true }],
-      expect: { outcome: "resolved", reaches: [at] },
-    };
-    expect(await differences(own("steps: [{ id: fix, include: no-leader }]"), test)).toEqual(found);
-  });
-
-  it.each([
-    ["a watched task", { faults: [{ stop: ["vault-1", "vault-2"] }] }, []],
-    ["a gate", { faults: [{ stop: "vault-2" }] }, [{ at: "fix.gone", confirm: true }]],
-  ])("is led out of %s", async (name, cluster, people) => {
-    const expected = { outcome: "stopped", path: ["fix"], reaches: name === "a gate" ? ["fix.remove"] : [] };
-    expect(
-      await differences(own("steps: [{ id: fix, include: recover-cluster }]"), { cluster, people, expect: expected }),
-    ).toEqual([]);
-  });
-});
-
 describe("attended", () => {
   const SAY = '{ id: a, say: "is ${attended}" }';
   it.each([
