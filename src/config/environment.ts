@@ -6,7 +6,6 @@ import type { ConfigReaders } from "./readers.ts";
 import { Config } from "./schema.ts";
 import type { ClusterConfig } from "./sections/cluster.ts";
 import { NodeAddress } from "./sections/values.ts";
-import { hasUserinfo, USERINFO_IGNORED, withoutUserinfo } from "./userinfo.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -111,7 +110,6 @@ export function withEnvironment(config: Config, env: Environment, unmet: Severit
   const problems = [
     ...describeUnsupportedVariables(own, filled).map((message) => problem(message, unmet)),
     ...[
-      ...droppedUserinfo(source),
       ...describeIgnoredVariables(own, filled),
       ...describeOtherServersVariables(all, own, filled),
     ].map((message) => problem(message)),
@@ -119,7 +117,7 @@ export function withEnvironment(config: Config, env: Environment, unmet: Severit
   return {
     config: { ...config, clusters: [filled] },
     problems,
-    ...(source && { address: withoutUserinfo(source.value) }),
+    ...(source && { address: source.value }),
   };
 }
 
@@ -163,10 +161,6 @@ function wrongAddress({ variable, value }: Setting): string | undefined {
   return issue.code === "custom"
     ? `${variable} is refused: ${issue.message}`
     : `${variable} must be an address like https://vault-0.example:8200`;
-}
-
-function droppedUserinfo(address: Setting | undefined): readonly string[] {
-  return address !== undefined && hasUserinfo(address.value) ? [`${address.variable} ${USERINFO_IGNORED}`] : [];
 }
 
 function nodeAt(address: string): ClusterConfig["nodes"][number] {

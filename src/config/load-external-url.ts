@@ -2,9 +2,9 @@ import { z } from "zod";
 import { readDocument, unreadableFile } from "../lib/document/read-document.ts";
 import { readText } from "../lib/files/read-text.ts";
 import type { Finding } from "../lib/finding.ts";
-import { LenientBaseUrl } from "./sections/values.ts";
+import { BaseUrl } from "./sections/values.ts";
 
-const OnlyExternalUrl = z.object({ externalUrl: LenientBaseUrl.optional() });
+const OnlyExternalUrl = z.object({ externalUrl: BaseUrl.optional() });
 
 type LoadResult = { readonly externalUrl?: string | undefined; readonly findings: readonly Finding[] };
 

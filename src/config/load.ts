@@ -17,7 +17,6 @@ import { diskReaders, type ConfigReaders } from "./readers.ts";
 import { Config } from "./schema.ts";
 import { chooseSecretSource } from "./sections/values.ts";
 import { findPartialConfig, type PartialConfig } from "./partial-config.ts";
-import { findDroppedUserinfo, USERINFO_IGNORED } from "./userinfo.ts";
 
 /** Only this folder reads `env`. The readers default to the disk. */
 export type ConfigSource = {
@@ -64,13 +63,7 @@ async function loadStrictly(source: Source, text: string): Promise<ConfigLoadRes
   const reading = readDocument({ file, text, schema: Config, choose: chooseSecretSource });
   if (!reading.ok) return reading;
   const { config, problems } = await complete(reading.value, source, true);
-  const dropped = findDroppedUserinfo(reading.written, reading.value).map((path): ConfigProblem => ({
-    path,
-    rule: "password-in-address",
-    severity: "warning",
-    message: `this address ${USERINFO_IGNORED}`,
-  }));
-  return toLoadResult(config, [...dropped, ...problems], ({ path, on, rule, message }) => ({
+  return toLoadResult(config, problems, ({ path, on, rule, message }) => ({
     file,
     ...reading.positions.at(path, { on: on ?? "value" }),
     rule,
@@ -110,11 +103,9 @@ export async function loadImplicitConfig(given: Omit<ConfigSource, "file">): Pro
  * (`hasAllClusters` is false), because the variables may be meant for that cluster.
  */
 async function complete(written: Config, source: Source, hasAllClusters: boolean): Promise<CompletedConfig> {
-  const resolved = await resolvePaths(written, source);
-  const filled = hasAllClusters
-    ? withEnvironment(resolved.config, source.env)
-    : { config: resolved.config, problems: [] };
-  return await validate({ ...filled, problems: [...resolved.problems, ...filled.problems] }, source, source.file);
+  const config = resolvePaths(written, source.file);
+  const filled = hasAllClusters ? withEnvironment(config, source.env) : { config, problems: [] };
+  return await validate(filled, source, source.file);
 }
 
 async function validate(

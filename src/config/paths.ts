@@ -27,49 +27,20 @@ function isProgramPath(at: DocumentPath, value: string): boolean {
   return at.at(-2) === "restoreDrill" && at.at(-1) === "program" && value.includes("/");
 }
 
-/**
- * Makes every path absolute, relative to the folder of the configuration file. A path that exists only relative to the
- * current folder is taken from there with a warning, because some services rely on their working directory.
- */
-export async function resolvePaths(
-  config: Config,
-  { file, readers }: { readonly file: string; readonly readers: ConfigReaders },
-): Promise<{ readonly config: Config; readonly problems: readonly ConfigProblem[] }> {
-  const problems: ConfigProblem[] = [];
-  const visit = async (value: unknown, at: DocumentPath): Promise<unknown> => {
-    if (
-      typeof value === "string" &&
-      value !== "" &&
-      (isPathKey(at) || isProgramPath(at, value)) &&
-      !isAbsolute(value)
-    ) {
-      const { path, warning } = await choosePath(value, dirname(file), readers);
-      if (warning !== undefined) problems.push(pathWarning(at, warning));
-      return path;
-    }
-    if (Array.isArray(value))
-      return await Promise.all(value.map(async (item: unknown, index) => await visit(item, [...at, index])));
+/** Makes every path absolute, relative to the folder of the configuration file. */
+export function resolvePaths(config: Config, file: string): Config {
+  const visit = (value: unknown, at: DocumentPath): unknown => {
+    if (typeof value === "string" && value !== "" && (isPathKey(at) || isProgramPath(at, value)) && !isAbsolute(value))
+      return resolve(dirname(file), value);
+    if (Array.isArray(value)) return value.map((item: unknown, index) => visit(item, [...at, index]));
     if (typeof value !== "object" || value === null) return value;
-    const entries = Object.entries(value).map(async ([key, held]) => [key, await visit(held, [...at, key])] as const);
-    return Object.fromEntries(await Promise.all(entries));
+    return Object.fromEntries(Object.entries(value).map(([key, held]) => [key, visit(held, [...at, key])]));
   };
-  return { config: (await visit(config, [])) as Config, problems };
+  return visit(config, []) as Config;
 }
 
 /** `warning` is set if the path depends on the current folder. */
 type ChosenPath = { readonly path: string; readonly warning?: string };
-
-async function choosePath(written: string, folder: string, { exists }: ConfigReaders): Promise<ChosenPath> {
-  const beside = resolve(folder, written);
-  if (await exists(beside)) {
-    if (!(await exists(written)) || resolve(written) === beside) return { path: beside };
-    const warning = `${beside} is used, not ${resolve(written)} of the current folder; write the absolute path of the one that you mean`;
-    return { path: beside, warning };
-  }
-  // An agent may write the file later. Until then, go by where its folder exists.
-  const isFolderOnlyHere = (await exists(dirname(written))) && !(await exists(dirname(beside)));
-  return isFolderOnlyHere || (await exists(written)) ? fromCurrentFolder(written, beside) : { path: beside };
-}
 
 /** Resolves a path from the current folder, with a warning that gives the absolute path to write instead. */
 function fromCurrentFolder(written: string, beside: string): ChosenPath {
@@ -111,8 +82,8 @@ export async function resolveStorePath(
 }
 
 /**
- * Unlike other files, a store in the current folder wins over one beside the configuration, so that a stray file cannot
- * hide a service's runs.
+ * Unlike other files, a store is also found in the current folder, and wins there, so that an upgrade or a stray file
+ * cannot hide a service's runs.
  */
 async function relativeStorePath(written: string, { file = "", readers }: StorePathContext): Promise<ChosenPath> {
   const { exists, isWritable } = readers;

@@ -26,7 +26,7 @@ export async function rereadConfig(source: ConfigSource, running: Config): Promi
   const { file, readers = diskReaders } = source;
   const text = await readers.readText(file).catch(() => "");
   const usable = await findUsableAccess(file, text, running, async (written) => {
-    const { config } = await resolvePaths(written, { file, readers });
+    const config = resolvePaths(written, file);
     const problems = [...checkNames(config), ...checkAccess(config)];
     return { config, problems: problems.filter(({ path }) => path[0] === "access") };
   });

@@ -13,7 +13,7 @@ import { ServerLogs } from "./sections/server-logs.ts";
 import { SignIn } from "./sections/sign-in.ts";
 import { Slack } from "./sections/slack.ts";
 import { Store, type StoreConfig } from "./sections/store.ts";
-import { LenientBaseUrl } from "./sections/values.ts";
+import { BaseUrl } from "./sections/values.ts";
 
 /** The whole configuration file; its parts are in sections/. The `describe` texts become docs/reference/configuration.md. */
 export const Config = z.strictObject({
@@ -22,7 +22,7 @@ export const Config = z.strictObject({
     .refine((text) => readBindAddress(text) !== undefined, NOT_HOST_AND_PORT)
     .default("127.0.0.1:9410")
     .describe("Address and port for metrics, the web UI and the webhook."),
-  externalUrl: LenientBaseUrl.optional().describe(
+  externalUrl: BaseUrl.optional().describe(
     "URL at which people reach sealwatch, used in links. Default: http://<listen>.",
   ),
   log: z.strictObject({ level: z.enum(["debug", "info", "warn", "error"]).default("info") }).prefault({}),

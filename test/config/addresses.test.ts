@@ -58,17 +58,10 @@ describe.each(Object.entries(KEYS))("the address of %s", (name, parts) => {
     expect(found[0]).not.toContain("canary");
   });
 
-  it("never keeps a password, and stays usable where 0.1.0 accepted one", async () => {
+  it("is refused with a password, which is not repeated", async () => {
     const loading = await load(parts("https://monitor:canary@a.example:8200/x"));
     expect(JSON.stringify(loading)).not.toContain("canary");
-    expect(loading).toMatchObject(
-      ["node", "s3", "externalUrl", "slack"].includes(name)
-        ? {
-            ...(await load(parts("https://a.example:8200/x"))),
-            warnings: expect.arrayContaining([expect.objectContaining({ rule: "password-in-address" })]),
-          }
-        : { ok: false },
-    );
+    expect(loading.ok).toBe(false);
   });
 
   it("has a query or fragment only where it is requested unchanged", async () => {

@@ -208,10 +208,9 @@ describe("a file with one cluster", () => {
     },
   );
 
-  it("gets an address without its password, and the token that belongs to it", async () => {
+  it("refuses an address with a password, and does not repeat it", async () => {
     const env = { VAULT_ADDR: "https://monitor:canary@vault.example", VAULT_TOKEN: "t" };
-    expect(await cluster(env)).toEqual(await cluster({ ...env, VAULT_ADDR: "https://vault.example" }));
-    expect(texts(await load(env))).toEqual([expect.stringContaining("VAULT_ADDR has a user or password")]);
+    expect(await load(env)).toMatchObject({ ok: false });
     expect(JSON.stringify(await load(env))).not.toContain("canary");
   });
 

@@ -73,29 +73,9 @@ exporter: { webConfigFile: web.yaml }`,
     expect((await fixture.load()).config?.clusters[0]?.token).toEqual({ file: "~/etc/secrets/token" });
   });
 
-  it.each(["token", "not-the-token-yet"])(
-    "is taken from the current folder when only that has secrets/%s",
-    async (name) => {
-      await using fixture = await machine({ "~/etc/c.yaml": TOKEN, [`~/here/secrets/${name}`]: "t" });
-      const { config, said } = await fixture.load();
-      expect(config?.clusters[0]?.token).toEqual({ file: "~/here/secrets/token" });
-      expect(said).toContain(
-        "secrets/token is taken from the current folder, but from any other it means ~/etc/secrets/token; write ~/here/secrets/token",
-      );
-    },
-  );
-
-  it("says which one is used when it is in both places", async () => {
-    await using fixture = await machine({
-      "~/etc/c.yaml": TOKEN,
-      "~/etc/secrets/token": "a",
-      "~/here/secrets/token": "b",
-    });
-    expect((await fixture.load()).said).toEqual([
-      expect.stringContaining("~/etc/secrets/token is used, not ~/here/secrets/token"),
-    ]);
-    process.chdir("../etc");
-    expect((await fixture.load()).said).toEqual([]);
+  it("is never taken from the current folder", async () => {
+    await using fixture = await machine({ "~/etc/c.yaml": TOKEN, "~/here/secrets/token": "t" });
+    expect((await fixture.load()).config?.clusters[0]?.token).toEqual({ file: "~/etc/secrets/token" });
   });
 
   it("in a variable counts from the current folder", async () => {

@@ -32,8 +32,7 @@ The configuration, the web configuration and a runbook's test may have 262 144 c
 must be UTF-8, or UTF-16 with a byte-order mark. sealwatch refuses a file in another encoding, and says to save it as
 UTF-8. It refuses a no-break space where YAML needs a space, and gives its line and column.
 
-**Relative paths start at the folder of the configuration file.** A path that exists only from the current folder is
-taken from there, with a warning that says what to write. [Store](store.md#location) has
+**Relative paths start at the folder of the configuration file.** [Store](store.md#location) has
 the rules for the store. An address must not hold a user or a password, and only a probe's address may have a query.
 
 The server starts with the valid parts. It leaves out a cluster, backup, probe, program or optional section that is

@@ -1,8 +1,7 @@
 import { z } from "zod";
 import type { HeaderValue, HttpSettings } from "../../lib/http-settings.ts";
 import { isSecretName } from "../secret-name.ts";
-import { hasUserinfo } from "../userinfo.ts";
-import { SecretSource } from "./values.ts";
+import { SecretSource, hasUserinfo } from "./values.ts";
 
 const PemFile = z.string().min(1).optional();
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { Interval } from "../../runbook/schema.ts";
-import { LenientBaseUrl, SecretSource } from "./values.ts";
+import { BaseUrl, SecretSource } from "./values.ts";
 
 const Channel = z
   .string()
@@ -66,7 +66,7 @@ export const Slack = z.strictObject({
   deletionToken: SecretSource.optional().describe(
     "User token (xoxp-…) of an admin with chat:write: lets a person who pasted a secret delete the message with a button.",
   ),
-  apiUrl: LenientBaseUrl.default("https://slack.com/api/").describe("Base URL of the Web API; for tests and proxies."),
+  apiUrl: BaseUrl.default("https://slack.com/api/").describe("Base URL of the Web API; for tests and proxies."),
 });
 
 export type Slack = z.infer<typeof Slack>;

@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { hasUserinfo, withoutUserinfo } from "../userinfo.ts";
 
 /** A secret comes from a file (read again when it changes) or a variable, never from the configuration itself. */
 export const SecretSource = z.union([
@@ -29,25 +28,26 @@ const HttpUrl = z
     "it has a query or fragment, and paths are appended to it; end it before the ? or #",
   );
 
+export function hasUserinfo(address: string): boolean {
+  const { username = "", password = "" } = URL.parse(address) ?? {};
+  return username !== "" || password !== "";
+}
+
 /** An http(s) address without user, password, query or fragment: they may hold secrets, and errors show the address. */
 export const BaseUrl = HttpUrl.refine(
   (text) => !hasUserinfo(text),
   "it has a user or password, which would be shown in errors and links; remove them",
 );
 
-/** Drops a user and password instead, for the keys in which 0.1.0 accepted them. */
-export const LenientBaseUrl = HttpUrl.overwrite(withoutUserinfo);
-
 /** Also refuses a path that matches `mistake`, which people tend to copy from a browser or a curl example. */
-export function baseUrlWithout(mistake: RegExp, advice: string, base = BaseUrl): typeof BaseUrl {
-  return base.refine((text) => !mistake.test(new URL(text).pathname), advice);
+export function baseUrlWithout(mistake: RegExp, advice: string): typeof BaseUrl {
+  return BaseUrl.refine((text) => !mistake.test(new URL(text).pathname), advice);
 }
 
 /** A node's API address without `/v1`. It includes the path of a proxy, such as `/vault`. */
 export const NodeAddress = baseUrlWithout(
   /^\/ui\/|\/(?:v1|v1\/sys\/.*|ui|ui\/vault\/.*)\/*$/u,
   "it points into the API or the web UI, and sealwatch appends /v1 itself; end it before /v1 or /ui",
-  LenientBaseUrl,
 );
 
 export const LowerCaseName = z.string().regex(/^[a-z0-9][a-z0-9._-]*$/u, "a lower-case name");

@@ -26,8 +26,7 @@ describe("the example of one's own runbooks", () => {
       await writeFile(join(path, name), "example", { mode: 0o600 });
     const file = join(path, "sealwatch.yaml");
     const text = (await readFile(file, "utf8")).replaceAll(/\/etc\/sealwatch|\/mnt/gu, path);
-    // The current folder has a `runbooks` too, so the relative path would get a warning.
-    await writeFile(file, text.replace("[runbooks]", `[${path}/runbooks]`));
+    await writeFile(file, text);
 
     const { code, out, err } = await call(["config", "check", file]);
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { BaseUrl, LenientBaseUrl, SecretSource } from "../values.ts";
+import { BaseUrl, SecretSource } from "../values.ts";
 
 /** Without keys, the SDK's credential chain is used (environment, web identity, instance). */
 export const S3 = z.strictObject({
@@ -9,7 +9,7 @@ export const S3 = z.strictObject({
     .default("")
     .describe("Only objects whose key begins with this prefix are listed, such as `prod/`."),
   region: z.string().min(1).default("us-east-1").describe("Region."),
-  endpoint: LenientBaseUrl.optional().describe("URL of a server other than Amazon's (MinIO, Ceph …)."),
+  endpoint: BaseUrl.optional().describe("URL of a server other than Amazon's (MinIO, Ceph …)."),
   forcePathStyle: z
     .boolean()
     .default(false)
