@@ -54,11 +54,6 @@ export function configFromEnvironment(env: Environment): CompletedConfig | undef
   );
 }
 
-/** `VAULT_ADDR` or `BAO_ADDR`, whichever names the server; undefined if neither does. */
-export function addressVariable(env: Environment): string | undefined {
-  return variablesOf(env).ADDR?.variable;
-}
-
 /**
  * If no variable has a token, uses the token that `vault login` or `bao login` saved. NEVER use this with a
  * configuration file: the people listed in the file could then act with that token.

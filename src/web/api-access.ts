@@ -56,7 +56,7 @@ export function refuse(response: Response, status: number, error: string): void 
   response.status(status).json({ error });
 }
 
-/** The `code` distinguishes this response from the 404 of an older server. */
+/** The `code` distinguishes this response from the 404 of a wrong address. */
 export function refuseUnknownCluster(response: Response): void {
   response.status(404).json({ error: "there is no such cluster", code: "no-such-cluster" });
 }

@@ -50,7 +50,7 @@ export function openRemoteRuns(terminal: RemoteTerminal): RunAccess {
     },
     clusters: clusterAccess(api),
     who: async () => (await api.get<Actor>("me")) ?? { id: "", name: "", role: undefined, groups: [] },
-    offer: async () => await api.get<AvailableRunbooks>("runbooks").catch(ignoreRefusal),
+    offer: async () => await api.get<AvailableRunbooks>("runbooks"),
     begin: async () => {},
     // The server looks the person up when it gets the request.
     findResponder: async (name) => ({ id: name, name }),
@@ -65,9 +65,7 @@ export function openRemoteRuns(terminal: RemoteTerminal): RunAccess {
   };
 }
 
-/**
- * Failed requests are ignored here. An older server lacks these routes, and `pollRuns` reports an unreachable server.
- */
+/** Failed requests are ignored here, because `pollRuns` reports an unreachable server. */
 function clusterAccess(api: ServerApi): ClusterAccess {
   return {
     nextAction: async (name, signal) =>
@@ -79,13 +77,6 @@ function clusterAccess(api: ServerApi): ClusterAccess {
     },
     mayHaveLogs: () => true,
   };
-}
-
-/**
- * Ignores a refusal, because an older server lacks the route. If the token was refused, the next request reports that.
- */
-function ignoreRefusal(error: unknown): undefined {
-  if (toFailure(error).reason !== "denied") throw error;
 }
 
 function pathOf(runId: string): string {

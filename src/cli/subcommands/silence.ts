@@ -39,8 +39,7 @@ export async function addSilence(terminal: AnyTerminal, cluster: string, flags: 
     io.out(JSON.stringify(result));
     return EXIT.fine;
   }
-  // A server of an earlier version makes one silence, and sends no list.
-  const { silences, note } = { silences: [{ ...result, isNew: true }], ...(result as Partial<typeof result>) };
+  const { silences, note } = result;
   for (const { id, matchers, endsAt, isNew } of silences) {
     const until = new Date(endsAt).toISOString();
     io.out(`${id}: ${isNew ? "" : "already "}silenced ${plain(formatMatchers(matchers))} until ${until}`);

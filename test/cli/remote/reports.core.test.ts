@@ -137,7 +137,7 @@ describe("a colleague who has only a token", () => {
     expect(server.requests).toEqual([]);
   });
 
-  it("reaches the server through the environment, unless a script's own source of clusters is there", async () => {
+  it("reaches the server through the environment, unless the command names a configuration", async () => {
     await using other = await startOther(500, "");
     const signedIn = { SEALWATCH_ID_TOKEN_FILE: tokenFile(program.directory, "dave") };
     const beside = { ...program.env, ...signedIn, SEALWATCH_SERVER: other.address };
@@ -147,8 +147,7 @@ describe("a colleague who has only a token", () => {
 
     expect(await clusterOf({ ...signedIn, SEALWATCH_SERVER: program.app.address })).toBe("prod");
     expect(await clusterOf({ ...beside, ...vault }, "--server", program.app.address)).toBe("prod");
-    expect(await clusterOf({ ...beside, ...vault })).toBe("default");
-    expect(await clusterOf({ ...beside, SEALWATCH_CONFIG: program.configFile })).toBe("prod");
+    expect(await clusterOf({ ...beside, ...vault, SEALWATCH_SERVER: program.app.address })).toBe("prod");
     expect(await clusterOf(beside, "--config", program.configFile)).toBe("prod");
     expect(other.requests).toEqual([]);
   });
