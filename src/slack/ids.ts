@@ -164,10 +164,9 @@ export function writeTarget({ step, prompt }: Required<StepTarget>): string {
   return `${step}@${prompt}`;
 }
 
-/** Buttons that versions before 1.2 posted have no prompt. */
-export function readTarget(what: string): StepTarget {
-  const [step = "", prompt] = what.split("@");
-  return prompt === undefined ? { step } : { step, prompt };
+export function readTarget(what: string): Required<StepTarget> {
+  const [step = "", prompt = ""] = what.split("@");
+  return { step, prompt };
 }
 
 /**

@@ -20,8 +20,7 @@ const Session = z.object({
   id: z.string(),
   identity: Identity,
   expiresAt: z.number(),
-  /** Absent in the tokens of version 1.0.0. */
-  beganAt: z.number().default(0),
+  beganAt: z.number(),
   /** Of a terminal: the id of the browser's session, with which it ends. */
   parent: z.string().optional(),
 });

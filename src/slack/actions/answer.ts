@@ -78,8 +78,6 @@ export const chooseAnswer: ButtonHandler = async (bot, click) => {
   const value = writeValue(runId, target);
   const run = await findChoice(bot, value, "answer");
   if (typeof run === "string") return run;
-  // Versions before 1.2 posted a plain Continue where the cluster's name is now typed.
-  if (requiredPhrase(run) !== undefined) return await answerStep(bot, { ...click, value });
   const chosen = answerOptions(run)[Number(index)]?.value;
   if (chosen === undefined) return "This question has no such answer.";
   return refusalOf(await bot.runs.request({ type: "answer", runId, ...readTarget(target), by, value: chosen }));

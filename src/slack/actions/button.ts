@@ -71,7 +71,7 @@ export async function findChoice(
 /** A value without a step applies to the run's current step. */
 function offers(run: OpenRun, { step, prompt: seen }: StepTarget, choice: RunChoice): boolean {
   const { choices, currentStep, prompt } = viewRun(run);
-  return choices.includes(choice) && (step === "" || step === currentStep) && (seen ?? prompt) === prompt;
+  return choices.includes(choice) && (step === "" || (step === currentStep && seen === prompt));
 }
 
 /** The refusal (mrkdwn) for a person without any role. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { webApi } from "@slack/bolt";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
+import { promptId } from "../../../src/runs/engine/prompt.ts";
 import { BUTTONS } from "../../../src/slack/actions/registry.ts";
 import { ACTIONS, VIEWS } from "../../../src/slack/ids.ts";
 import { fakeBot, type FakeBot } from "../fake-bot.ts";
@@ -19,10 +20,14 @@ import {
   unknown,
 } from "../timeline.ts";
 
+/** Adds the current prompt id to a value that names only a step. */
 async function press(bot: FakeBot, action: string, value: string): Promise<string | undefined> {
   const handler = BUTTONS[action];
   if (handler === undefined) throw new Error(`no button has the id ${action}`);
-  return await handler(bot, bot.click(value));
+  const [, step] = /^R1:(\w+)$/u.exec(value) ?? [];
+  const run = step === undefined ? undefined : (await bot.runs.get("R1"))?.run;
+  if (step !== undefined) bot.order.pop();
+  return await handler(bot, bot.click(run?.status === "open" ? `${value}@${promptId(run, step)}` : value));
 }
 
 const GATE = "R1:step_down.1";
