@@ -5,7 +5,7 @@ import {
   LOG_RECORD_PREFIXES,
   readUsers,
 } from "../audit-log/activity/clean-record.ts";
-import { cacheAge, type Clock } from "../lib/clock.ts";
+import type { Clock } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import { isRecord, parseJson } from "../lib/json.ts";
 import type { Logger } from "../lib/logger.ts";
@@ -16,20 +16,11 @@ import type { Store } from "../runs/store/store.ts";
 /** This record is set once the stored alerts and diagnoses are redacted, and the store's file holds no deleted text. */
 const DONE = { key: "redaction:store", value: String(REDACTION.redaction) } as const;
 
-/**
- * Wraps `get` so that it removes the secrets that version 1.2.0 stored. If `put` is given, it also rewrites the record.
- * A replica of 1.2.0 may still be writing, so cleaning once at startup is not enough.
- */
-export function cleaningGet(records: Pick<RecordStore, "get"> & Partial<RecordStore>): RecordStore["get"] {
-  const lastClean = new Map<string, string>();
+/** Wraps `get` so that it leaves out the secrets that version 1.2.0 stored, unless `serve` has cleaned the store. */
+export function cleaningGet(get: RecordStore["get"]): RecordStore["get"] {
   return async (key) => {
-    const text = await records.get(key);
-    if (text === undefined || lastClean.get(key) === text || !isLogRecord(key)) return text;
-    const cleaned = await cleanRecord(key, text, records.get);
-    lastClean.set(key, cleaned);
-    // A PostgreSQL standby refuses the write, and the read must still succeed.
-    if (cleaned !== text) await records.put?.(key, cleaned).catch(() => undefined);
-    return cleaned;
+    const text = await get(key);
+    return text === undefined || !isLogRecord(key) || (await get(DONE.key)) === DONE.value ? text : await cleanRecord(key, text, get);
   };
 }
 
@@ -37,22 +28,23 @@ function isLogRecord(key: string): boolean {
   return LOG_RECORD_PREFIXES.some((prefix) => key.startsWith(prefix));
 }
 
-const CLEAN_EVERY_MS = 600_000;
+const RETRY_MS = 600_000;
 
 /**
- * Returns a function that cleans the store at its first call, and again every `CLEAN_EVERY_MS`. The function never
- * throws, so that the store stays usable if cleaning fails.
+ * Returns a function that cleans the store at its first call, and tries again at a later call if that failed. The
+ * function never throws, so that the store stays usable.
  */
 export function createStoreCleaner(store: Store, clock: Clock, logger: Logger): () => Promise<void> {
-  let cleanedAt = -Infinity;
+  let dueAt = -Infinity;
   return async () => {
-    if (cacheAge(cleanedAt, clock.now()) < CLEAN_EVERY_MS) return;
-    cleanedAt = clock.now();
-    await cleanStore(store, logger).catch((error: unknown) =>
+    if (clock.now() < dueAt) return;
+    dueAt = Infinity;
+    await cleanStore(store, logger).catch((error: unknown) => {
+      dueAt = clock.now() + RETRY_MS;
       logger.warn("cannot remove the secrets of version 1.2.0 from the store; trying again in ten minutes", {
         why: toFailure(error).message,
-      }),
-    );
+      });
+    });
   };
 }
 

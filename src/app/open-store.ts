@@ -18,7 +18,7 @@ export async function openStore(config: StoreConfig, options: OpenStoreOptions):
       options.logger.warn("the store was restored from a backup; open approvals are void, and everyone is signed out");
     }
     const { cleaningGet } = await import("./clean-store.ts");
-    return { ...store, records: { ...store.records, get: cleaningGet(store.records) } };
+    return { ...store, records: { ...store.records, get: cleaningGet(store.records.get) } };
   } catch (error) {
     await store.close();
     throw error;

@@ -11,7 +11,7 @@ export function viewUnopened(config: StoreConfig, options: OpenStoreOptions): Vi
   return async (readCleaned) => {
     const { cleaningGet } = await import("./clean-store.ts");
     const read = async (view: StoreView) =>
-      await readCleaned({ ...view, records: { get: cleaningGet({ get: view.records.get }) } });
+      await readCleaned({ ...view, records: { get: cleaningGet(view.records.get) } });
     if (config.postgres === undefined) {
       const { viewSqlite } = await import("../runs/store/sqlite/view.ts");
       return await viewSqlite(config.path ?? DEFAULT_STORE_PATH, read);

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "@jest/globals";
 import { cleaningGet, createStoreCleaner } from "../../src/app/clean-store.ts";
+import { silentLogger } from "../../src/lib/logger.ts";
 import { ClusterActivity } from "../../src/audit-log/activity/cluster-activity.ts";
 import { readEventLog } from "../../src/incidents/history.ts";
 import type { AlertGroup } from "../../src/runs/runner/ports.ts";
@@ -53,29 +54,25 @@ it("rewrites the records, and keeps every write and event", async () => {
   expect(entries.map(([level]) => level)).toEqual(["warn"]);
 });
 
-it("changes nothing the second time, and cleans what an older replica has written since", async () => {
-  const { clock, clean, dump, entries, writeAsReleased } = await openReleasedStore();
+it("changes nothing at the next start, unless 1.2.0 has run in between", async () => {
+  const { store, clock, clean, dump, entries, writeAsReleased } = await openReleasedStore();
+  const restart = async () => await createStoreCleaner(store, clock, silentLogger)();
   await clean();
   const cleaned = await dump();
-  clock.at += 3_600_000;
-  await clean();
-  expect(entries).toHaveLength(1);
+  await restart();
+  expect([await dump(), entries.length]).toEqual([cleaned, 1]);
 
   await writeAsReleased();
-  clock.at += 3_600_000;
-  await clean();
+  await restart();
 
   expect(await dump()).toBe(cleaned);
 });
 
-it("reads no secret before that, and rewrites the record if it may", async () => {
+it("reads no secret before that", async () => {
   const { store, dump } = await openReleasedStore();
-  const readAll = async (get: typeof store.records.get) => (await Promise.all(Object.keys(RECORDS).map(get))).join();
 
-  expect(await readAll(cleaningGet({ get: store.records.get }))).not.toMatch(SECRETS);
+  expect((await Promise.all(Object.keys(RECORDS).map(cleaningGet(store.records.get)))).join()).not.toMatch(SECRETS);
   expect(await dump()).toMatch(SECRETS);
-  await readAll(cleaningGet(store.records));
-  expect(await dump()).not.toMatch(SECRETS);
 });
 
 it("cleans the labels of alerts and the keys of a diagnosis", async () => {
