@@ -263,13 +263,6 @@ when the values no longer need it, because Helm deletes what an upgrade leaves o
 {{- if $store.postgres -}}true{{- end -}}
 {{- end -}}
 
-{{/* "true" if the runbooks need `runbooks.directories`, and the pinned image may be 0.1.0, which refuses that key. */}}
-{{- define "sealwatch.mayLackDirectories" -}}
-{{- $tag := toString (default "" .Values.image.tag) -}}
-{{- $isUnknown := and (or $tag .Values.image.digest) (not (regexMatch "^v?[1-9][0-9]?[.][0-9]+[.][0-9]+" $tag)) -}}
-{{- if and $isUnknown .Values.runbooks.builtin (not .Values.runbooks.directories) -}}true{{- end -}}
-{{- end -}}
-
 {{/* The configuration file: the user's, with what only the chart can know: where it listens, keeps its runs and finds runbooks. */}}
 {{- define "sealwatch.config" -}}
 {{- $folders := append (default list .Values.runbooks.directories) "/etc/sealwatch/runbooks" -}}
@@ -278,8 +271,7 @@ when the values no longer need it, because Helm deletes what an upgrade leaves o
 {{- $runbooks = dict "directory" (first $folders) -}}
 {{- with rest $folders }}{{ $_ := set $runbooks "directories" . }}{{ end -}}
 {{- end -}}
-{{- $own := dict "listen" "0.0.0.0:9410" -}}
-{{- if not (include "sealwatch.mayLackDirectories" .) }}{{ $_ := set $own "runbooks" $runbooks }}{{ end -}}
+{{- $own := dict "listen" "0.0.0.0:9410" "runbooks" $runbooks -}}
 {{- if not (include "sealwatch.sharedStore" .) -}}
 {{- $_ := set $own "store" (dict "path" "/var/lib/sealwatch/sealwatch.db") -}}
 {{- end -}}

@@ -1,12 +1,5 @@
 {{- include "sealwatch.requireWritableBackups" . -}}
 {{- $probePort := include "sealwatch.hasWebConfig" . | empty | ternary "http" "health" -}}
-{{- /* 0.1.0 has no port for the probes. */ -}}
-{{- if regexMatch "^v?0[.]1[.]0" (toString .Values.image.tag) }}{{ $probePort = "http" }}{{ end -}}
-{{- $runbookMounts := list -}}
-{{- range .Values.extraVolumeMounts -}}
-{{- if hasPrefix "/etc/sealwatch/runbooks/" (toString .mountPath) }}{{ $runbookMounts = append $runbookMounts . }}{{ end -}}
-{{- end -}}
-{{- $addsRunbooks := and (include "sealwatch.mayLackDirectories" .) (or .Values.runbooks.extra $runbookMounts) -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -59,29 +52,9 @@ spec:
       {{- end }}
       securityContext:
         {{- include "sealwatch.podSecurityContext" . | nindent 8 }}
-      {{- if or $addsRunbooks .Values.initContainers }}
+      {{- with .Values.initContainers }}
       initContainers:
-        {{- with .Values.initContainers }}
         {{- toYaml . | nindent 8 }}
-        {{- end }}
-        {{- if $addsRunbooks }}
-        - name: add-runbooks
-          image: {{ include "sealwatch.image" . | quote }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
-          command: [node, -e, {{ .Files.Get "files/add-runbooks.cjs" | quote }}]
-          args: [/app, /etc/sealwatch/written, /etc/sealwatch/runbooks, /etc/sealwatch/config]
-          securityContext:
-            {{- include "sealwatch.containerSecurityContext" . | nindent 12 }}
-          resources:
-            {{- toYaml .Values.resources | nindent 12 }}
-          volumeMounts:
-            - { name: config, mountPath: /etc/sealwatch/written, readOnly: true }
-            - { name: runbooks, mountPath: /etc/sealwatch/runbooks, readOnly: true }
-            {{- with $runbookMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-            - { name: config-with-runbooks, mountPath: /etc/sealwatch/config }
-        {{- end }}
       {{- end }}
       containers:
         - name: sealwatch
@@ -118,7 +91,7 @@ spec:
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
-            - { name: {{ if $addsRunbooks }}config-with-runbooks{{ else }}config{{ end }}, mountPath: /etc/sealwatch/config, readOnly: true }
+            - { name: config, mountPath: /etc/sealwatch/config, readOnly: true }
             - { name: runbooks, mountPath: /etc/sealwatch/runbooks, readOnly: true }
             {{- if not (include "sealwatch.sharedStore" .) }}
             - { name: store, mountPath: /var/lib/sealwatch }
@@ -140,10 +113,6 @@ spec:
         - name: config
           configMap:
             name: {{ include "sealwatch.fullname" . }}
-        {{- if $addsRunbooks }}
-        - name: config-with-runbooks
-          emptyDir: {}
-        {{- end }}
         - name: runbooks
           configMap:
             name: {{ include "sealwatch.fullname" . }}-runbooks
