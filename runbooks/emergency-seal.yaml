@@ -84,7 +84,7 @@ steps:
       - ${statusCommand("")}
       - { only: hosts, run: '${stopCommand("")}' }
       - { only: kubernetes, run: '${deletePodCommand("")}' }
-  - { point: after-seal, when: "!steps.closed.open || has(steps.seal_all) || scaled || has(steps.stop_open)" }
+  - { point: after-seal, when: "!is_untouched" }
   - use: emergency-seal.watch
     summary: While you investigate, watch for a node that comes back. If one does, seal or stop it again.
 onCancel:
@@ -141,3 +141,4 @@ names:
   # Raft may also have members that the configuration lacks.
   hides_nodes: '!no_pods && (steps.closed.blind_spot != "" || nodes.voters > steps.closed.expected)'
   at_zero: scaled || (has(steps.pods) && steps.pods.replicas == 0)
+  is_untouched: steps.closed.open && !has(steps.seal_all) && !scaled && !has(steps.stop_open)

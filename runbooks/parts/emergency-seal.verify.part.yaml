@@ -219,4 +219,3 @@ names:
   left_open: "has(steps.stop_open) ? [] : not_sealed"
   has_opened: close_silent_interrupted || steps.closed.open_nodes.exists(name, !(name in left_open))
   is_unstarted: "!has(steps.seal_all) && !scaled && !has(steps.holders) && steps.closing.round == 1"
-  is_untouched: steps.closed.open && !has(steps.seal_all) && !scaled && !has(steps.stop_open)

@@ -8,10 +8,9 @@ steps:
   - id: seal_of
     title: "Read the seal of `${inputs.node}`"
     check: vault.seal-status
-    with: &node { node: "${inputs.node}" }
-  # Teams' runbooks and tests may name these two checks.
+    with: { node: "${inputs.node}" }
+  # The command needs the name of the server's container.
   - { id: platform, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
-  - { id: pod, title: Find its pod, when: steps.platform.reads, check: kubernetes.pod, with: *node }
   - id: unseal
     title: Unseal `${inputs.node}`
     remedy: { kind: unseal, node: "${inputs.node}", irreversible: "${inputs.irreversible}" }

@@ -11,14 +11,8 @@ steps:
   - id: shamir
     when: has(steps.now) && steps.now.sealed && !steps.now.auto_unseal
     steps:
-      # Teams' runbooks and tests may name these two checks.
+      # The command needs the name of the server's container.
       - { id: platform, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
-      - id: its_pod
-        title: Which pod runs `${inputs.node}`?
-        when: steps.platform.reads
-        check: kubernetes.pod
-        with: { node: "${inputs.node}" }
-        onFailure: continue
       - id: key_shares
         title: Unseal `${inputs.node}`
         remedy: { kind: unseal, node: "${inputs.node}" }

@@ -29,4 +29,4 @@ tests:
   - name: the command is given although the pod cannot be read
     cluster: { kubernetes: { deny: [get pods] } }
     people: [{ at: key_shares, abort: tomorrow }]
-    expect: { failures: [{ step: its_pod, reason: denied }], outcome: aborted, commands: *in_pod }
+    expect: { outcome: aborted, commands: *in_pod }
