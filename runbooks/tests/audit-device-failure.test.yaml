@@ -364,11 +364,13 @@ tests:
   - name: the reader returns, and the last resort is skipped
     cluster: { faults: [{ audit: blocks }] }
     changes: [{ when: kill, do: [{ audit: works }] }]
-    people: [*stuck, *no_wait, { at: kill, answer: continue }, { at: kill, skip: it is back }, { at: grows, confirm: true }]
+    people:
+      [*stuck, *no_wait, { at: kill, answer: continue }, { at: kill, skip: it is back }, { at: grows, confirm: true }]
     expect: { neverReaches: [killed], failures: *unread, outcome: resolved }
 
   - name: a killed node that stays down does not end as resolved
     cluster: { faults: [{ audit: blocks }] }
     changes: [*killed]
-    people: [*stuck, *no_wait, { at: kill, answer: continue }, { at: kill, confirm: true }, { at: start_again, skip: later }]
+    people:
+      [*stuck, *no_wait, { at: kill, answer: continue }, { at: kill, confirm: true }, { at: start_again, skip: later }]
     expect: { failures: *unread, outcome: stopped, says: [another target] }

@@ -168,7 +168,14 @@ tests:
       - { when: restore, do: [{ restoreOther: vault-0 }] }
       - *halted
       - { when: reopen, do: [{ start: vault-0 }, { unseal: vault-0 }] }
-    people: &prepared [*gone, { at: needs, confirm: true }, *accepted, { at: fetch, confirm: true }, { at: first, answer: prod }]
+    people:
+      &prepared [
+        *gone,
+        { at: needs, confirm: true },
+        *accepted,
+        { at: fetch, confirm: true },
+        { at: first, answer: prod },
+      ]
     expect:
       reaches: [first, throw_away, restore, halt, reopen, same]
       neverReaches: [data]

@@ -265,7 +265,8 @@ tests:
         { at: way, skip: unknown },
         { at: bring_back, skip: None of them starts },
         { at: copies, confirm: true },
-        { at: stop, answer: prod }, { at: stop, skip: the owner objects },
+        { at: stop, answer: prod },
+        { at: stop, skip: the owner objects },
       ]
     expect: { outcome: stopped, neverReaches: [peers] }
 
@@ -277,7 +278,8 @@ tests:
         { at: way, skip: unknown },
         { at: bring_back, skip: None of them starts },
         { at: copies, confirm: true },
-        { at: stop, answer: prod }, { at: stop, skip: the owner objects },
+        { at: stop, answer: prod },
+        { at: stop, skip: the owner objects },
       ]
     expect: { outcome: stopped, says: [most survivors lack], neverReaches: [peers] }
 
@@ -301,7 +303,8 @@ tests:
       [
         { at: way, answer: "no" },
         { at: copies, confirm: true },
-        { at: stop, answer: prod }, *no_recovery,
+        { at: stop, answer: prod },
+        *no_recovery,
         { at: keep_recovering, answer: false },
         { at: start_node, abort: tomorrow },
       ]
@@ -342,8 +345,11 @@ tests:
       [
         { at: way, answer: "no" },
         { at: copies, confirm: true },
-        { at: stop, answer: prod }, { at: replace, answer: replace },
-        { at: joined, answer: prod }, { at: joined, answer: prod }, { at: saved_by_hand, confirm: true },
+        { at: stop, answer: prod },
+        { at: replace, answer: replace },
+        { at: joined, answer: prod },
+        { at: joined, answer: prod },
+        { at: saved_by_hand, confirm: true },
       ]
     expect:
       {

@@ -65,7 +65,12 @@ tests:
       - &first_empty { when: first, after: 4s, do: [{ upgrade: { vault-0: 2.6.2 } }, { empty: vault-0 }] }
       - { when: throw_away, after: 4s, do: [{ initialize: vault-0 }, { empty: vault-1 }] }
       - { when: stop_again, after: 4s, do: [{ stop: [vault-0, vault-1] }] }
-    people: [{ at: loss, answer: everything since the snapshot is lost }, { at: aside, answer: prod }, { at: aside, confirm: true }]
+    people:
+      [
+        { at: loss, answer: everything since the snapshot is lost },
+        { at: aside, answer: prod },
+        { at: aside, confirm: true },
+      ]
     expect: { reaches: [stop_again, begin_again], neverReaches: [restore], outcome: stopped }
 
   - name: another node starts while the restore is open, and is left running
@@ -252,7 +257,12 @@ tests:
       - { when: "standbys[0].replace", nth: 1, after: 4s, do: [{ upgrade: { vault-1: 2.6.2 } }] }
       - { when: "recovery.each[0].key_shares", after: 4s, do: [{ unseal: vault-1 }] }
       - { when: "standbys[0].replace", nth: 2, after: 4s, do: [{ upgrade: { vault-2: 2.6.2 } }, { unseal: vault-2 }] }
-    people: [{ at: "standbys[0].replace", answer: prod }, { at: "standbys[0].unseal", after: 4s, skip: nobody wakes up }, { at: "standbys[0].replace", answer: prod }]
+    people:
+      [
+        { at: "standbys[0].replace", answer: prod },
+        { at: "standbys[0].unseal", after: 4s, skip: nobody wakes up },
+        { at: "standbys[0].replace", answer: prod },
+      ]
     expect:
       neverReaches: [stop_all, "standbys[1].replace"]
       failures: [{ step: "standbys[0].back", reason: timeout }]

@@ -65,7 +65,15 @@ tests:
 
   - name: people give the recovery up
     changes: [*outage, *halted]
-    people: [{ at: stop_leader, answer: continue }, *unfixed, *stored, *copied, { at: recover, answer: continue }, { at: recover, skip: no key holders }]
+    people:
+      [
+        { at: stop_leader, answer: continue },
+        *unfixed,
+        *stored,
+        *copied,
+        { at: recover, answer: continue },
+        { at: recover, skip: no key holders },
+      ]
     expect: { failures: *late, outcome: stopped, says: [start the runbook rollback-upgrade] }
 
   - name: on Kubernetes the claims are retained before the scale-down

@@ -838,7 +838,12 @@ tests:
       - { when: "rolling[0].stop_leader", after: 4s, do: [{ stop: vault-0 }] }
       - { when: "rolling[0].swap_leader", after: 4s, do: [{ upgrade: { vault-0: 2.7.2 } }] }
       - { when: "rolling[0].unseal", after: 4s, do: [{ unseal: vault-0 }] }
-    people: [{ at: rehearsed, confirm: true }, { at: snapshot, by: approver, approve: true }, { at: "rolling[0].stop_leader", answer: continue }]
+    people:
+      [
+        { at: rehearsed, confirm: true },
+        { at: snapshot, by: approver, approve: true },
+        { at: "rolling[0].stop_leader", answer: continue },
+      ]
     expect:
       calls: [vault.snapshot-save on vault-0]
       gates: [{ step: snapshot, outcome: agreed }]

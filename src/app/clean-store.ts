@@ -20,7 +20,9 @@ const DONE = { key: "redaction:store", value: String(REDACTION.redaction) } as c
 export function cleaningGet(get: RecordStore["get"]): RecordStore["get"] {
   return async (key) => {
     const text = await get(key);
-    return text === undefined || !isLogRecord(key) || (await get(DONE.key)) === DONE.value ? text : await cleanRecord(key, text, get);
+    return text === undefined || !isLogRecord(key) || (await get(DONE.key)) === DONE.value
+      ? text
+      : await cleanRecord(key, text, get);
   };
 }
 

@@ -1,12 +1,5 @@
 import type { Command } from "commander";
-import {
-  prefersConfig,
-  programOf,
-  withAnyTerminal,
-  type AnyOptions,
-  type AnyTerminal,
-  type Cli,
-} from "./options.ts";
+import { prefersConfig, programOf, withAnyTerminal, type AnyOptions, type AnyTerminal, type Cli } from "./options.ts";
 import { findLocalCommands } from "./remote/printed-commands.ts";
 
 /**

@@ -104,10 +104,9 @@ export function withEnvironment(config: Config, env: Environment, unmet: Severit
   };
   const problems = [
     ...describeUnsupportedVariables(own, filled).map((message) => problem(message, unmet)),
-    ...[
-      ...describeIgnoredVariables(own, filled),
-      ...describeOtherServersVariables(all, own, filled),
-    ].map((message) => problem(message)),
+    ...[...describeIgnoredVariables(own, filled), ...describeOtherServersVariables(all, own, filled)].map((message) =>
+      problem(message),
+    ),
   ];
   return {
     config: { ...config, clusters: [filled] },

@@ -6,10 +6,7 @@ import type { TestExecution } from "./execute.ts";
 import type { CrashPoint } from "./environment/test-environment.ts";
 import type { Expectation } from "./test-file.ts";
 
-export function evaluateExecution(
-  execution: TestExecution,
-  expected: Expectation,
-): readonly Difference[] {
+export function evaluateExecution(execution: TestExecution, expected: Expectation): readonly Difference[] {
   const problems = problemsIn(execution);
   // An execution that stopped early differs in everything that follows, and those differences would hide the cause.
   if (problems.length > 0) return problems;
@@ -234,11 +231,7 @@ export function compare(expected: Expectation, facts: ActualResults): readonly D
     ...compareTexts(expected, facts),
     ...(expected.commands === undefined
       ? []
-      : compareLists(
-          "commands",
-          expected.commands,
-          facts.commands.slice(0, Math.max(1, expected.commands.length)),
-        )),
+      : compareLists("commands", expected.commands, facts.commands.slice(0, Math.max(1, expected.commands.length)))),
     ...clusterEnd(expected, facts),
   ];
 }

@@ -54,4 +54,3 @@ type RequestContext = { readonly run: OpenRun; readonly users: ReadonlyMap<strin
 function shownPlanHash(phase: Phase): { readonly planHash?: string } {
   return phase.name === "gate" ? { planHash: phase.gate.planHash } : {};
 }
-

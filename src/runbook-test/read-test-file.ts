@@ -107,9 +107,7 @@ function ofTest(test: TestCase, { at, users, entry, shared }: TestContext): read
       (test.expect[key] ?? []).flatMap((each, index) => reachProblems(each, [...at, "expect", key, index], entry)),
     ),
     ...gates.flatMap((gate, index) => step(gate.step, "expect", "gates", index, "step")),
-    ...failures.flatMap((failure, index) =>
-      step(failure.step, "expect", "failures", index, "step"),
-    ),
+    ...failures.flatMap((failure, index) => step(failure.step, "expect", "failures", index, "step")),
     ...nodeProblems(
       [cluster?.leader ?? "none", ...(cluster?.sealed ?? []), ...(cluster?.members ?? [])],
       [...at, "expect", "cluster"],

@@ -96,18 +96,10 @@ export async function crashAt(
   return { flops: failures, crashes: points.length, leftToPeople };
 }
 
-export function formatTestResult({
-  name,
-  flops: failures,
-  crashes,
-  leftToPeople,
-}: TestResult): readonly string[] {
+export function formatTestResult({ name, flops: failures, crashes, leftToPeople }: TestResult): readonly string[] {
   const killed =
     crashes === 0 ? "" : ` (killed ${crashes} times${leftToPeople === 0 ? "" : `, ${leftToPeople} left to people`})`;
-  return [
-    `${failures.length === 0 ? "ok    " : "FAILED"} ${name}${killed}`,
-    ...failures.flatMap(formatFailure),
-  ];
+  return [`${failures.length === 0 ? "ok    " : "FAILED"} ${name}${killed}`, ...failures.flatMap(formatFailure)];
 }
 
 export function formatCoverage({ runbook, coverage }: SuiteResult): readonly string[] {

@@ -3,12 +3,7 @@ import type { FinishedRun, OpenRun } from "../runs/engine/run.ts";
 import { watchedStops } from "../runs/engine/stops.ts";
 import { getUser } from "./users.ts";
 import { requestOf } from "./interaction-request.ts";
-import {
-  actorsOf,
-  actionOf,
-  canPerform,
-  describeInteraction,
-} from "./interactions.ts";
+import { actorsOf, actionOf, canPerform, describeInteraction } from "./interactions.ts";
 import type { Instance } from "./environment/instance.ts";
 import type { TestEnvironment } from "./environment/test-environment.ts";
 import { ALERT, type PreparedTest, type Interaction } from "./test-file.ts";

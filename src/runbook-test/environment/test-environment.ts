@@ -279,8 +279,7 @@ class InMemoryEnvironment implements TestEnvironment {
   async #react(moments: readonly ChangeTrigger[]): Promise<void> {
     const due = this.#waiting.filter(
       (change) =>
-        moments.some(
-          ({ step, is }) => is === change.is && step === change.when        ) && isItsTurn(change, this.events),
+        moments.some(({ step, is }) => is === change.is && step === change.when) && isItsTurn(change, this.events),
     );
     this.#waiting = this.#waiting.filter((change) => !due.includes(change));
     for (const { after, do: all } of due) {
