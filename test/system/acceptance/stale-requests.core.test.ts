@@ -195,11 +195,10 @@ describe("a dialog that was open while the answer changed", () => {
   );
 });
 
-describe("a request without a prompt, as version 1.1 made it", () => {
+describe("a request without a prompt", () => {
   it.each<[string, (run: OpenRun) => Promise<unknown>]>([
     ["the API", async (run) => await api(run, { type: "confirm-manual", step: "work" })],
     ["a terminal", async ({ id }) => await terminal(["confirm", id])],
-    ["Slack", async ({ id }) => await press({ action: ACTIONS.manualDone, value: `${id}:work` }, "")],
   ])("works by %s, unless another person has changed the answer", async (_name, send) => {
     const [unchanged, changed] = [await start("done"), await changeNode(await start("done"))];
 
@@ -224,11 +223,10 @@ describe("a request without a prompt, as version 1.1 made it", () => {
     );
   });
 
-  it("asks for the cluster's name behind a posted Continue at a wipe", async () => {
-    const run = await start("wipe");
-    const submit = await press({ action: ACTIONS.choose, value: `${run.id}:work:0` }, "prod");
+  it("is refused from Slack, whose buttons always have one", async () => {
+    const run = await start("done");
+    const pressDone = async () => await press({ action: ACTIONS.manualDone, value: `${run.id}:work` }, "");
 
-    expect(viewRun(await waiting(run.id)).guard?.state).toBe("confirming");
-    expect(await hasEffect(run, submit)).toBe(true);
+    expect(await hasEffect(run, pressDone)).toBe(false);
   });
 });
