@@ -41,6 +41,8 @@ export type RemedyAdvice = {
   readonly at?: "every-node" | "closed-nodes" | "chosen-nodes";
   /** The remedy locks an attacker out, which matters more than the quorum or any prohibition. */
   readonly isNeverWithheld?: true;
+  /** The remedy saves data, which matters more than the quorum. Other prohibitions still apply. */
+  readonly mayCostQuorum?: true;
   /** Whole sentences. The rest of the advice must still make sense when they are withheld. */
   readonly text: string;
 };

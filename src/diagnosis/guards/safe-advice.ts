@@ -138,6 +138,7 @@ function objectTo(evaluation: Evaluation, order: ProblemRemedy, node: string | u
   const costsVote =
     REMEDIES[order.orders].blockedBy.includes("restart") &&
     !isChosen &&
+    order.mayCostQuorum !== true &&
     node !== undefined &&
     mayVote(evaluation, node);
   const problems = allProblems(evaluation).filter(

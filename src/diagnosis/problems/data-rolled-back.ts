@@ -15,7 +15,7 @@ export const dataRolledBack: Problem = defineProblem({
   traits: { recovery: "first" },
   says: "Nodes with old data took over {cluster}. Clients no longer see the writes that those nodes lack, and {node} may hold the only copy.",
   helps: [
-    { orders: "stop", text: "First stop {node}, before the new leader overwrites its data." },
+    { orders: "stop", mayCostQuorum: true, text: "First stop {node}, before the new leader overwrites its data." },
     "Copy the data directory of {node}, and wake the cluster's owner.",
     {
       orders: "stop",

@@ -77,7 +77,9 @@ function stopHolders({ problems, nodes, leader, isOnKubernetes }: RecoveryContex
   const { name: problem } = dataRolledBack;
   const holders = problems.filter(({ name }) => name === problem).map(({ node }) => node);
   if (isOnKubernetes || leader === undefined || holders.includes(leader)) return undefined;
-  const exposed = namesOf(nodes.filter(({ name, state }) => holders.includes(name) && state === "unsealed"));
+  const exposed = namesOf(
+    nodes.filter(({ name, state, mayStop }) => holders.includes(name) && state === "unsealed" && mayStop),
+  );
   return exposed.length === 0 ? undefined : { kind: "stop", nodes: exposed, subject: "problem", problem };
 }
 

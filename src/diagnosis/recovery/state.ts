@@ -11,6 +11,7 @@ import { objectToOldData } from "../guards/old-data.ts";
 import type { ProblemTraits } from "../evaluation/problem-traits.ts";
 import { addressDown } from "../problems/address-down.ts";
 import { balancerDown } from "../problems/balancer-down.ts";
+import { dataRolledBack } from "../problems/data-rolled-back.ts";
 import { failingTakeovers } from "../problems/failing-takeovers.ts";
 import { hangingTakeover } from "../problems/hanging-takeover.ts";
 import { outdatedSeal } from "../problems/outdated-seal.ts";
@@ -157,7 +158,7 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
   const role = roleOf(evaluation, name, member);
   const problem = problemOf(evaluation, name);
   const hasOldData = staleMembers(evaluation.raftHistory).includes(name);
-  const outage = leader === undefined || role === "non-member" || hasOldData;
+  const outage = leader === undefined || role === "non-member" || hasOldData || exposesLostWrites(evaluation, name);
   const stop = { kind: "stop", nodes: [name], outage, despite: [hangingTakeover.name], begun: false } as const;
   return {
     name,
@@ -176,6 +177,12 @@ function toRecoveryNode(evaluation: Evaluation, name: string, leader: string | u
     mayStop: objectToInstruction(evaluation, stop) === undefined,
     mayBeStale: role !== "non-member" && objectToOldData(evaluation, name) !== undefined,
   };
+}
+
+/** Nodes with old data may overwrite this node, so it is stopped even if that costs the quorum. */
+function exposesLostWrites({ problems, nodes }: Evaluation, name: string): boolean {
+  const isHolder = problems.some((found) => found.name === dataRolledBack.name && found.node === name);
+  return isHolder && viewOf(nodes, name)?.contact === "answers";
 }
 
 /** The problem that keeps the node from running as it is. */

@@ -176,6 +176,21 @@ describe("a takeover by nodes with old data", () => {
     expect(bringingBack("vault-0", evaluation)).toEqual([]);
   });
 
+  const keyService = { leader: "vault-1", isUsable: false, lastUsedAt: NOW };
+
+  it.each([
+    ["nothing else is wrong", TAKEN_OVER, true],
+    ["that costs the quorum", state([following("", 120), leading("vault-1", 105), "closed"], ALL), true],
+    ["it could not be unsealed again", { ...TAKEN_OVER, facts: { ...TAKEN_OVER.facts, keyService } }, false],
+  ])("gives a step, advice and a guard that agree on stopping the survivor when %s", (_, now, isStopped) => {
+    const evaluation = after(HEALTHY, RECOVERED, TAKEN_OVER, now);
+    const { next } = buildStatusView(evaluation);
+
+    expect(next).toMatchObject({ problem: "data-rolled-back", step: isStopped ? "stop" : "fix" });
+    expect(evaluation.problems[0].isWithheld !== true).toBe(isStopped);
+    expect(allows(evaluation, "stop", ["vault-0"], { outage: true })).toBe(isStopped);
+  });
+
   it("lets only the survivor start once all are stopped", () => {
     const evaluation = after(TAKEN_OVER, state(["closed", "closed", "closed"]));
 
