@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { usesAutoUnseal } from "../../diagnosis/observation/node-state.ts";
 import type { Topology } from "../../diagnosis/observation/topology.ts";
 import { describeVoters, tallyWithNodeDown } from "../../diagnosis/observation/topology.ts";
 import { LIST_NODES } from "../../vocabulary/out-of-reach.ts";
@@ -119,12 +120,11 @@ function remainingNodesFact({ topology }: RaftView, node: string): Precondition 
 }
 
 async function probeSeal(context: ActionContext, target: VaultNode): Promise<Probe> {
-  const { sealed, type, recoverySeal } = await target.sealStatus(nodeRead(context));
+  const seal = await target.sealStatus(nodeRead(context));
   const { name } = target;
-  if (sealed) return { verdict: "done", evidence: `${name} says that it is sealed` };
-  const again =
-    recoverySeal || type !== "shamir"
-      ? `; with the seal ${type} a restart may have unsealed it again: check its log`
-      : "";
+  if (seal.sealed) return { verdict: "done", evidence: `${name} says that it is sealed` };
+  const again = usesAutoUnseal(seal)
+    ? `; with the seal ${seal.type} a restart may have unsealed it again: check its log`
+    : "";
   return { verdict: "not-done", evidence: `${name} says that it is unsealed${again}` };
 }

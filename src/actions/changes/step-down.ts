@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
+import { isCaughtUp } from "../../diagnosis/guards/catch-up.ts";
 import type { TopologyMember, Topology } from "../../diagnosis/observation/topology.ts";
 import { describeVoters } from "../../diagnosis/observation/topology.ts";
 import { leadsSince } from "../../vocabulary/leadership.ts";
@@ -8,7 +9,7 @@ import { mergePolicy, type PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { leaderStepDown } from "../../vault/endpoints/health.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
-import { nodeRead, orUnknown, refusedCall, unlessFailed } from "../shared/calls.ts";
+import { nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import { cliCommand } from "../shared/manual-command.ts";
 import { readLeaderReports, leadersOf, readClockAhead } from "../shared/nodes.ts";
 import {
@@ -17,7 +18,7 @@ import {
   readPermittedPrecondition,
   remedyPrecondition,
 } from "../shared/preconditions.ts";
-import { RAFT_VIEW_POLICY, readRaftView } from "../shared/raft.ts";
+import { RAFT_VIEW_POLICY, readLags, readRaftView } from "../shared/raft.ts";
 
 const CALL = { path: "sys/step-down", capabilities: ["update", "sudo"] } as const satisfies PolicyRule;
 const NAME = "vault.step-down";
@@ -128,9 +129,12 @@ async function followerPreconditions(context: ActionContext, active: VaultNode):
   );
   const facts = [followersFact(followers), toleranceFact(topology)];
   // Nodes that share their storage have nothing to catch up on.
-  return topology.ha === "lock"
-    ? facts
-    : [...facts, caughtUpFact(followers, await readLaggingFollowers(context, active, followers))];
+  if (topology.ha === "lock") return facts;
+  // A member that is not configured cannot be queried, and counts as behind.
+  const nodes = context.cluster.nodes.filter((node) => followers.some(({ name }) => name === node.name));
+  const lags = await readLags(context, active, nodes);
+  const behind = followers.map(({ name }) => name).filter((name) => !isCaughtUp(lags.get(name)));
+  return [...facts, caughtUpFact(followers, behind)];
 }
 
 function followersFact(followers: readonly TopologyMember[]): Precondition {
@@ -161,27 +165,6 @@ function caughtUpFact(followers: readonly TopologyMember[], behind: readonly str
       ? "there is no healthy follower to compare"
       : `more than ${FOLLOWER_LAG.runbook} entries behind the leader, or could not be asked: ${behind.join(", ")}`;
   return { name: "caught-up", ok, value: ok, text };
-}
-
-/** Reads the leader's index first, so that the followers have had the chance to apply it. */
-async function readLaggingFollowers(
-  context: ActionContext,
-  active: VaultNode,
-  followers: readonly TopologyMember[],
-): Promise<readonly string[]> {
-  const { raftCommittedIndex: committed = 0 } = await active.leader(nodeRead(context));
-  const results = await Promise.all(
-    followers.map(async ({ name }) => ({ name, applied: await readApplied(context, name) })),
-  );
-  return results
-    .filter(({ applied }) => applied === undefined || committed - applied > FOLLOWER_LAG.runbook)
-    .map(({ name }) => name);
-}
-
-/** A member that is not configured cannot be queried, and counts as behind. */
-async function readApplied(context: ActionContext, name: string): Promise<number | undefined> {
-  const node = context.cluster.nodes.find((each) => each.name === name);
-  return (await unlessFailed(context, async () => await node?.leader(nodeRead(context))))?.raftAppliedIndex;
 }
 
 /** The node that became active most recently, and when. */

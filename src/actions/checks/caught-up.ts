@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
+import { isCaughtUp } from "../../diagnosis/guards/catch-up.ts";
 import { matchRaftMembers } from "../../vocabulary/raft.ts";
 import type { AutopilotServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -65,7 +65,7 @@ export const caughtUp = defineCheck({
       index,
       leader_index: leaderIndex,
       lag,
-      caught_up: server !== undefined && leaderIndex > 0 && lag <= FOLLOWER_LAG.runbook,
+      caught_up: server !== undefined && leaderIndex > 0 && isCaughtUp(lag),
       healthy: server?.healthy ?? false,
     };
   },

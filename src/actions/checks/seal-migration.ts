@@ -1,13 +1,13 @@
 import { z } from "zod";
-import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
+import { whyUnsettled } from "../../diagnosis/guards/catch-up.ts";
+import { usesAutoUnseal } from "../../diagnosis/observation/node-state.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
-import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { asSentence } from "../sentence.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { completeView, readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActiveIfAny } from "../shared/preconditions.ts";
-import { RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts";
+import { RAFT_VIEW_POLICY, readLags, readRaftView, type RaftView } from "../shared/raft.ts";
 
 const STAGES = ["old", "waiting", "prepared", "new", "sealed-old", "sealed-new", "away"] as const;
 type Stage = (typeof STAGES)[number];
@@ -123,11 +123,6 @@ async function readSeal(context: ActionContext, reading: NodeReading): Promise<R
   return { ...known, seal: await unlessFailed(context, async () => await node.sealStatus(nodeRead(context))) };
 }
 
-/** Older servers report the type `shamir` with auto-unseal too. */
-function usesAutoUnseal({ recoverySeal, type }: SysSealStatus): boolean {
-  return recoverySeal || type !== "shamir";
-}
-
 function stageOf(reported: ReportedSeal, isNew: (seal: SysSealStatus) => boolean, migrated: boolean): Stage {
   const { seal } = reported;
   if (reported.differsFromStorage === true) return migrated ? "old" : "prepared";
@@ -178,29 +173,12 @@ async function readBlockers(
   reported: readonly ReportedSeal[],
 ): Promise<readonly string[]> {
   if (raft.topology.ha !== "raft") return ["the storage is not raft, so sealwatch can take no snapshot of it"];
-  // Read the leader's index first, so that the others have had the chance to apply it.
-  const { raftCommittedIndex: committed = 0 } = await raft.active.leader(nodeRead(context));
-  const ofNodes = await Promise.all(
-    reported.map(async (each) =>
-      each.isUnsealed ? await readMemberBlocker(context, raft, each.reading.node, committed) : absence(each),
-    ),
-  );
+  const unsealed = reported.filter(({ isUnsealed }) => isUnsealed).map(({ reading }) => reading.node);
+  const lags = await readLags(context, raft.active, unsealed);
+  const ofNodes = reported.flatMap((each) => {
+    const member = raft.members.find(({ name }) => name === each.name);
+    return each.isUnsealed ? (whyUnsettled(each.name, member, lags.get(each.name)) ?? []) : absence(each);
+  });
   const strangers = raft.members.filter(({ state }) => state === undefined);
-  return [...ofNodes.flat(), ...strangers.map(({ name }) => `raft's member ${name} is not configured in sealwatch`)];
-}
-
-async function readMemberBlocker(
-  context: ActionContext,
-  { members }: RaftView,
-  node: VaultNode,
-  committed: number,
-): Promise<readonly string[]> {
-  const member = members.find(({ name }) => name === node.name);
-  if (member === undefined) return [`${node.name} is not a raft member`];
-  if (!member.healthy) return [`${node.name} is not a healthy member of raft`];
-  const applied = (await unlessFailed(context, async () => await node.leader(nodeRead(context))))?.raftAppliedIndex;
-  if (applied === undefined) return [`${node.name} does not report its raft index`];
-  return committed - applied > FOLLOWER_LAG.runbook
-    ? [`${node.name} is ${committed - applied} entries behind the leader`]
-    : [];
+  return [...ofNodes, ...strangers.map(({ name }) => `raft's member ${name} is not configured in sealwatch`)];
 }

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { usesAutoUnseal } from "../../diagnosis/observation/node-state.ts";
 import { defineCheck } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";
 
@@ -54,9 +55,7 @@ export const sealStatus = defineCheck({
       sealed: status.sealed,
       initialized: status.initialized,
       type: status.type,
-      // Before OpenBao 2.4, and in Vault of the same age, an auto-unsealed node reports the type of its recovery seal:
-      // "shamir".
-      auto_unseal: status.recoverySeal || status.type !== "shamir",
+      auto_unseal: usesAutoUnseal(status),
       threshold: status.threshold,
       shares: status.shares,
       progress: status.progress,

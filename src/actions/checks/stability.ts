@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
+import { isCaughtUp } from "../../diagnosis/guards/catch-up.ts";
 import { disputeFailure } from "../../vocabulary/cluster-id.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
@@ -158,7 +158,7 @@ function evaluateIndexes(responding: readonly ObservedNode[]) {
   return {
     newest_index: newest,
     newest_names: namesOf((index) => index === newest),
-    behind_names: namesOf((index) => index < newest - FOLLOWER_LAG.runbook),
+    behind_names: namesOf((index) => !isCaughtUp(newest - index)),
   };
 }
 

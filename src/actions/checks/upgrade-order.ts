@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FOLLOWER_LAG } from "../../diagnosis/evaluation/limits.ts";
+import { whyUnsettled } from "../../diagnosis/guards/catch-up.ts";
 import type { Topology } from "../../diagnosis/observation/topology.ts";
 import { describeVoters } from "../../diagnosis/observation/topology.ts";
 import { leadsSince } from "../../vocabulary/leadership.ts";
@@ -8,10 +8,17 @@ import { compareVersions, parseVersion, type Version } from "../../vocabulary/ve
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { formatList } from "../sentence.ts";
-import { nodeRead, unlessFailed } from "../shared/calls.ts";
+import { nodeRead } from "../shared/calls.ts";
 import { readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActiveIfAny } from "../shared/preconditions.ts";
-import { orWithoutRaft, RAFT_VIEW_POLICY, readRaftView, type RaftMember, type RaftView } from "../shared/raft.ts";
+import {
+  orWithoutRaft,
+  RAFT_VIEW_POLICY,
+  readLags,
+  readRaftView,
+  type RaftMember,
+  type RaftView,
+} from "../shared/raft.ts";
 import { readTopology } from "../shared/topology.ts";
 
 const Names = z.array(z.string());
@@ -206,22 +213,13 @@ async function readUpgradeView(context: ActionContext, target: Version): Promise
     const nodes = readings.map((reading) => toNode(reading, { target, raft: undefined, lags: new Map() }));
     return { topology: await readTopology(context, readings), nodes, raft: undefined, stableSeconds: 0 };
   }
-  // Read the leader's index first, so that the others have had the chance to apply it.
-  const leader = await active.leader(nodeRead(context));
-  const [raft, applied, stableSeconds] = await Promise.all([
+  const [raft, lags, stableSeconds] = await Promise.all([
     readRaftView(context, active),
-    Promise.all(context.cluster.nodes.map(async (node) => await readApplied(context, node))),
-    orWithoutRaft(context, active, async () => await readStableSeconds(context, active)),
+    readLags(context, active, context.cluster.nodes),
+    readStableSeconds(context, active),
   ]);
-  const lags = new Map(applied.flatMap(({ name, index }) => lagOf(name, leader.raftCommittedIndex, index)));
   const nodes = raft.readings.map((reading) => toNode(reading, { target, raft, lags }));
-  const ledMs = context.clock.now() - (leadsSince({ leader }) ?? Infinity);
-  return {
-    topology: raft.topology,
-    nodes,
-    raft,
-    stableSeconds: stableSeconds ?? Math.max(0, Math.floor(ledMs / 1000)),
-  };
+  return { topology: raft.topology, nodes, raft, stableSeconds };
 }
 
 function describeBlockerWithoutRaft({ name, reading: { state, health } }: UpgradeNode): string {
@@ -231,18 +229,13 @@ function describeBlockerWithoutRaft({ name, reading: { state, health } }: Upgrad
 
 /** Why a node holds up the upgrade; empty if it does not. */
 function describeBlocker({ name, reading: { state }, member, lag }: UpgradeNode): string {
-  if (state !== "unsealed") return `${name} is ${state}`;
-  if (member === undefined) return `${name} is no member of raft`;
-  if (!member.healthy)
-    return member.autopilotHealthy === true ? `${name} gets no new data` : `autopilot does not call ${name} healthy`;
-  if (lag === undefined) return `${name} does not report its raft index`;
-  return lag > FOLLOWER_LAG.runbook ? `${name} is ${lag} entries behind the leader` : "";
+  return state === "unsealed" ? (whyUnsettled(name, member, lag) ?? "") : `${name} is ${state}`;
 }
 
 type Sources = {
   readonly target: Version;
   readonly raft: RaftView | undefined;
-  readonly lags: ReadonlyMap<string, number>;
+  readonly lags: ReadonlyMap<string, number | undefined>;
 };
 
 function toNode(reading: NodeReading, { target, raft, lags }: Sources): UpgradeNode {
@@ -257,21 +250,16 @@ function toNode(reading: NodeReading, { target, raft, lags }: Sources): UpgradeN
   };
 }
 
-async function readApplied(context: ActionContext, node: VaultNode) {
-  const leader = await unlessFailed(context, async () => await node.leader(nodeRead(context)));
-  return { name: node.name, index: leader?.raftAppliedIndex };
-}
-
-function lagOf(name: string, committed: number | undefined, index: number | undefined): readonly [string, number][] {
-  return committed === undefined || index === undefined ? [] : [[name, Math.max(0, committed - index)]];
-}
-
 async function readStableSeconds(context: ActionContext, active: VaultNode): Promise<number> {
-  const [{ servers }, { serverTimeSeconds }] = await Promise.all([
-    active.autopilotState(nodeRead(context)),
+  const [autopilot, { serverTimeSeconds }] = await Promise.all([
+    orWithoutRaft(context, active, async () => await active.autopilotState(nodeRead(context))),
     active.health(nodeRead(context)),
   ]);
-  const ages = servers.map(({ healthy, stableSinceSeconds }) =>
+  if (autopilot === undefined) {
+    const since = leadsSince({ leader: await active.leader(nodeRead(context)) }) ?? Infinity;
+    return Math.max(0, Math.floor((context.clock.now() - since) / 1000));
+  }
+  const ages = autopilot.servers.map(({ healthy, stableSinceSeconds }) =>
     healthy && stableSinceSeconds !== undefined ? Math.floor(serverTimeSeconds - stableSinceSeconds) : 0,
   );
   return ages.length === 0 ? 0 : Math.max(0, Math.min(...ages));

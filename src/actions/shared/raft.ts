@@ -7,7 +7,7 @@ import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { RaftServer } from "../../vault/endpoints/raft.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
-import { refusedCall, nodeRead } from "./calls.ts";
+import { refusedCall, nodeRead, unlessFailed } from "./calls.ts";
 import { readNodeStates, type NodeReading } from "./nodes.ts";
 import { readStorage, topologyFrom } from "./topology.ts";
 
@@ -117,6 +117,23 @@ export async function orWithoutRaft<T>(
     if (storageType === "raft" || storageType === "") throw error;
     return undefined;
   }
+}
+
+/**
+ * How many raft entries each node is behind the leader, by name; undefined if either does not report its index. Reads
+ * the leader's index first, so that the others have had the chance to apply it.
+ */
+export async function readLags(
+  context: ActionContext,
+  active: VaultNode,
+  nodes: readonly VaultNode[],
+): Promise<ReadonlyMap<string, number | undefined>> {
+  const { raftCommittedIndex: committed } = await active.leader(nodeRead(context));
+  const lags = nodes.map(async (node) => {
+    const applied = (await unlessFailed(context, async () => await node.leader(nodeRead(context))))?.raftAppliedIndex;
+    return [node.name, committed === undefined || applied === undefined ? undefined : committed - applied] as const;
+  });
+  return new Map(await Promise.all(lags));
 }
 
 /** Members that are certainly not configured nodes. Empty while any configured node is unmatched. */

@@ -1,4 +1,4 @@
-import type { NodeState } from "../../diagnosis/observation/node-state.ts";
+import { usesAutoUnseal, type NodeState } from "../../diagnosis/observation/node-state.ts";
 import type { TopologyMember, Topology } from "../../diagnosis/observation/topology.ts";
 import { canElect, votersInState } from "../../diagnosis/observation/topology.ts";
 import { stopwatch } from "../../lib/clock.ts";
@@ -13,8 +13,9 @@ import { readActiveIfAny } from "./preconditions.ts";
 import { readTopology } from "./topology.ts";
 
 /** Tells approvers what will unseal a node again. Never blocks. */
-export function unsealFact({ type, threshold, shares, recoverySeal }: SysSealStatus): Precondition {
-  const itself = recoverySeal || type !== "shamir";
+export function unsealFact(seal: SysSealStatus): Precondition {
+  const { type, threshold, shares } = seal;
+  const itself = usesAutoUnseal(seal);
   const text = itself
     ? `Warning: with ${type}, a restart of the process unseals it again. Switch off supervisors and liveness probes, or disable the KMS key.`
     : `the seal is shamir: ${threshold} of ${shares} key holders unseal it again, each node at its own address`;

@@ -1,3 +1,4 @@
+import { usesAutoUnseal } from "../observation/node-state.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { Survey } from "../../vault/one-address/survey.ts";
 import { callBudget } from "../observation/call-budget.ts";
@@ -42,8 +43,8 @@ export function sealAndVersion(nodes: readonly NodeView[], before?: Layout): Pic
   const activeVersion = active?.version ?? before?.activeVersion;
   const reported = [active, ...statuses].find((status) => status?.seal?.initialized === true)?.seal;
   if (reported === undefined) return { activeVersion, seal: before?.seal };
-  const { type, recoverySeal } = reported;
-  const isAuto = recoverySeal || type !== "shamir";
+  const { type } = reported;
+  const isAuto = usesAutoUnseal(reported);
   return { activeVersion, seal: { type: isAuto && type === "shamir" ? "unknown" : type, isAuto } };
 }
 

@@ -3,7 +3,7 @@ import { ALL_PROBLEMS, type Instruction } from "../../vocabulary/manual-remedy.t
 import { NO_LEADER, NON_MEMBER } from "../../vocabulary/raft.ts";
 import type { FoundProblem, Evaluation } from "../evaluation/evaluation.ts";
 import { hasConfirmedLeader, viewOf } from "../observation/leader-status.ts";
-import { isUnsealed } from "../observation/node-state.ts";
+import { isUnsealed, usesAutoUnseal } from "../observation/node-state.ts";
 import { objectionsTo, type Objection } from "./objections.ts";
 import { mayBeJoining, objectToOldData } from "./old-data.ts";
 import { SEALED_ON_PURPOSE } from "../evaluation/intentional-seal.ts";
@@ -88,7 +88,7 @@ function describeWorst([worst]: readonly Objection[]): string | undefined {
 
 /** With auto-unseal, starting a node also unseals it, which would undo an intentional seal. */
 function objectToStart(evaluation: Evaluation, { nodes }: InstructionQuery): string | undefined {
-  if (evaluation.nodes.some(({ status }) => status?.seal?.type === "shamir" && !status.seal.recoverySeal))
+  if (evaluation.nodes.some(({ status }) => status?.seal !== undefined && !usesAutoUnseal(status.seal)))
     return undefined;
   return describeWorst(
     objectionsForNodes(evaluation, "unseal", nodes).filter(({ name }) => name === SEALED_ON_PURPOSE),

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { usesAutoUnseal } from "./node-state.ts";
 import { isOlderVersion, parseVersion } from "../../vocabulary/version.ts";
 import type { KnownNodes } from "../../vault/live-nodes.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
@@ -166,8 +167,8 @@ export function reportsOtherSeal(view: NodeView): boolean {
 }
 
 /** Older servers report the type `shamir` with auto-unseal too. */
-function sealKindOf({ recoverySeal, type }: SysSealStatus): SealKind {
-  return recoverySeal || type !== "shamir" ? "auto-unseal" : "shamir";
+function sealKindOf(seal: SysSealStatus): SealKind {
+  return usesAutoUnseal(seal) ? "auto-unseal" : "shamir";
 }
 
 function validVersion(text = ""): string | undefined {

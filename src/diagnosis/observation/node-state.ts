@@ -1,3 +1,5 @@
+import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
+
 /** A node's state. Code that cannot distinguish all states uses a subset of these names, and never invents its own. */
 export type NodeState =
   | ReportedState
@@ -29,4 +31,9 @@ export function isUnsealed(state: NodeState | undefined): boolean {
 /** Replaces `active` and `standby` by `unsealed`, so that an election does not change a count or an approval. */
 export function withoutRole(state: ReportedState): Exclude<ReportedState, "active" | "standby"> {
   return state === "active" || state === "standby" ? "unsealed" : state;
+}
+
+/** Before OpenBao 2.4, and in Vault of the same age, an auto-unsealed node reports the type `shamir`. */
+export function usesAutoUnseal({ recoverySeal, type }: Pick<SysSealStatus, "recoverySeal" | "type">): boolean {
+  return recoverySeal || type !== "shamir";
 }
