@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { isBehindPrimary, whyDisconnected } from "../../diagnosis/observation/replication-link.ts";
 import { formatIsoTime, parseIsoTime } from "../../lib/iso-time.ts";
 import { replicationStatus, type Replication } from "../../vault/endpoints/enterprise.ts";
 import { defineCheck } from "../action.ts";
@@ -63,16 +64,18 @@ const DISABLED = {
 };
 
 function describe(status: Replication) {
-  const { mode, state, isCorrupted, secondaryIds, secondaries, primaries } = status;
+  const { mode, state, connectionState, isCorrupted, secondaryIds, secondaries, primaries } = status;
   const isPrimary = mode === "primary";
   const missing = secondaryIds.filter((id) => !secondaries.some((peer) => peer.id === id && peer.isConnected));
-  const connected = isPrimary ? secondaryIds.length > 0 && missing.length === 0 : reachesPrimary(status);
+  const hasPeers = isPrimary ? secondaryIds.length > 0 : connectionState !== undefined || primaries.length > 0;
+  const connected = hasPeers && whyDisconnected(status) === undefined;
   const ages = connected ? [...secondaries, ...primaries].flatMap(({ canaryAgeMs }) => canaryAgeMs ?? []) : [];
   return {
     mode,
     state,
     connected,
-    healthy: connected && !isCorrupted && state === (isPrimary ? "running" : "stream-wals"),
+    healthy:
+      connected && !isCorrupted && (isPrimary ? state === "running" : mode === "secondary" && !isBehindPrimary(status)),
     corrupted: isCorrupted,
     secondaries: secondaryIds.length,
     missing_names: missing,
@@ -82,11 +85,6 @@ function describe(status: Replication) {
     lag_known: ages.length > 0,
     lag_seconds: Math.round(Math.max(0, ...ages) / 1000),
   };
-}
-
-/** Older versions have no `connection_state`. */
-function reachesPrimary({ connectionState, primaries }: Replication): boolean {
-  return connectionState === undefined ? primaries.some(({ isConnected }) => isConnected) : connectionState === "ready";
 }
 
 /** A secondary may list several nodes of its primary: the one that it heard last was the active one. */

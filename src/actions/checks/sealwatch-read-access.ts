@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { evaluateTokenLife } from "../../diagnosis/evaluation/own-token.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { defineCheck } from "../action.ts";
 import { asSentence } from "../sentence.ts";
@@ -6,12 +7,6 @@ import { requiredService, type ReadAccess } from "../services.ts";
 import { nodeRead } from "../shared/calls.ts";
 
 const STATES = ["good", "unconfigured", "unreadable", "refused", "too-small", "root", "ending", "short-lived"] as const;
-
-/** As in `doctor`: a token that sealwatch does not renew must last a week. */
-const WEEK_S = 7 * 86_400;
-
-/** As in SealwatchTokenEndsSoon: an agent renews a token before the last twelfth of its life. */
-const RENEWAL_DIVISOR = 12;
 
 /** Says why sealwatch cannot read a cluster, or soon will not. A refusal is a result. The output holds no secret. */
 export const readAccess = defineCheck({
@@ -22,7 +17,7 @@ export const readAccess = defineCheck({
     state: z
       .enum(STATES)
       .describe(
-        "`good`; `unconfigured`; `unreadable`: the file or variable; `refused`: the token or the login; `too-small`: its policy; `root`; `ending`: in the last twelfth of its life; `short-lived`: less than a week is left.",
+        "`good`; `unconfigured`; `unreadable`: the file or variable; `refused`: the token or the login; `too-small`: its policy; `root`; `short-lived`: less than a week is left; `ending`: that is also less than a twelfth of its life.",
       ),
     why: z.string().describe("The failure, if it is unreadable or refused."),
     kind: z.string().describe("`token`, `none`, or the login's method: `approle`, `kubernetes`, `jwt` or `cert`."),
@@ -87,7 +82,5 @@ function evaluateAccess({ origin, finding }: ReadAccess): (typeof STATES)[number
   if (policies.includes("root")) return "root";
   if (lacks.length > 0) return "too-small";
   // sealwatch renews or replaces a token that it logged in for.
-  if (origin.kind !== "token" || life?.expiresAtSeconds === undefined) return "good";
-  if (life.ttlSeconds < life.creationTtlSeconds / RENEWAL_DIVISOR) return "ending";
-  return life.ttlSeconds < WEEK_S ? "short-lived" : "good";
+  return origin.kind !== "token" || life === undefined ? "good" : evaluateTokenLife(life);
 }

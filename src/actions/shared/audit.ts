@@ -1,10 +1,9 @@
-import { classifyAuditError, updateDeviceCounters, idleDevices } from "../../diagnosis/facts/audit.ts";
+import { readAudited, updateDeviceCounters, idleDevices } from "../../diagnosis/facts/audit.ts";
 import type { NativeSample } from "../../diagnosis/observation/reads.ts";
 import { stopwatch } from "../../lib/clock.ts";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import { mergePolicy, type PolicyRule } from "../../vocabulary/vault-policy.ts";
 import { sysAudit, type AuditDevice } from "../../vault/endpoints/audit.ts";
-import { tokenLookupSelf } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { Action, ActionContext } from "../action.ts";
 import { AUDITED_CALL_MS, auditedCall, nodeRead, pause, unlessFailed } from "./calls.ts";
@@ -71,17 +70,14 @@ export async function measureResponseTimes(context: ActionContext, node: VaultNo
 type TimedRead = { readonly outcome: ReadOutcome; readonly tookMs: number; readonly rejected?: FailureError };
 
 async function timeRead(context: ActionContext, node: VaultNode): Promise<TimedRead> {
-  const elapsed = stopwatch(context.clock);
-  try {
-    await node.read(tokenLookupSelf, nodeRead(context));
-    return { outcome: "answered", tookMs: elapsed() };
-  } catch (error) {
-    if (context.signal.aborted || !(error instanceof FailureError)) throw error;
-    const [sign, tookMs] = [classifyAuditError(error), elapsed()];
-    if (sign !== undefined) return { outcome: sign === "never" ? "hung" : "failed", tookMs };
-    const outcome = OUTCOMES[error.reason];
-    return outcome === undefined ? { outcome: "silent", tookMs, rejected: error } : { outcome, tookMs };
-  }
+  const { failure, sign, ms: tookMs } = await readAudited(node, context.clock, nodeRead(context));
+  if (failure === undefined) return { outcome: "answered", tookMs };
+  if (context.signal.aborted) throw new FailureError(failure);
+  if (sign !== undefined) return { outcome: sign === "never" ? "hung" : "failed", tookMs };
+  const outcome = OUTCOMES[failure.reason];
+  return outcome === undefined
+    ? { outcome: "silent", tookMs, rejected: new FailureError(failure) }
+    : { outcome, tookMs };
 }
 
 /** Enough for twelve requests of 20 s in a row. */

@@ -1,10 +1,9 @@
-import { ceremonyPolicy, readCeremony, type CeremonyName, type Server } from "../../diagnosis/facts/ceremonies.ts";
+import { ceremoniesOf, ceremonyPolicy, readCeremony, type CeremonyName } from "../../diagnosis/facts/ceremonies.ts";
 import { objectionsTo, type Objection } from "../../diagnosis/guards/objections.ts";
 import type { ForbiddableRemedy } from "../../diagnosis/evaluation/problem.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { renderPolicyRule, type PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { ClusterIdentity } from "../../vault/cluster.ts";
-import type { CeremonyStatus } from "../../vault/endpoints/keys.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext, Precondition } from "../action.ts";
 import { nodeRead, unauditedRead, unlessFailed } from "./calls.ts";
@@ -193,6 +192,12 @@ export function inSentences(objections: readonly Objection[]): string {
 /** The policy for reading the status of key ceremonies. Vault before 2.0 also reports that status without a token. */
 export const CEREMONY_POLICY = ceremonyPolicy(["root-token", "rekey", "recovery-rekey"]);
 
+const CEREMONIES: Readonly<Record<CeremonyName, { readonly key: string; readonly made: string }>> = {
+  "root-token": { key: "root_token", made: "a root token" },
+  rekey: { key: "key_shares", made: "key shares" },
+  "recovery-rekey": { key: "recovery_keys", made: "recovery keys" },
+};
+
 /**
  * Fails while key holders are rekeying or generating a root token, because the keys should not change under them. If a
  * ceremony cannot be seen (an older server, a policy without the path), it passes and says so.
@@ -204,16 +209,13 @@ export async function readCeremonyPrecondition(context: ActionContext, active: V
     active.sealStatus(nodeRead(context)),
   ]);
   const server = { product, version, hasRecoveryKeys: recoverySeal };
-  const [root, shares, recovery] = await Promise.all([
-    readIfVisible(context, active, { name: "root-token", server }),
-    readIfVisible(context, active, { name: "rekey", server }),
-    recoverySeal ? readIfVisible(context, active, { name: "recovery-rekey", server }) : undefined,
-  ]);
-  const kinds = [
-    { key: "root_token", made: "a root token", word: ceremonyStateOf(root) },
-    { key: "key_shares", made: "key shares", word: ceremonyStateOf(shares) },
-    ...(recoverySeal ? [{ key: "recovery_keys", made: "recovery keys", word: ceremonyStateOf(recovery) }] : []),
-  ];
+  const kinds = await Promise.all(
+    ceremoniesOf(server).map(async (name) => {
+      const read = async () => await readCeremony(active, name, server, nodeRead(context));
+      const status = await unlessFailed(context, read, ["not-found", "refused", "denied"]);
+      return { ...CEREMONIES[name], word: status === undefined ? "unseen" : status.started ? "started" : "none" };
+    }),
+  );
   const fact = { name: "ceremony", value: Object.fromEntries(kinds.map(({ key, word }) => [key, word])) };
   const open = kinds.filter(({ word }) => word === "started").map(({ made }) => made);
   if (open.length > 0)
@@ -229,18 +231,4 @@ export async function readCeremonyPrecondition(context: ActionContext, active: V
       text: "could not check for every kind of key ceremony: ask the key holders",
     };
   return { ...fact, ok: true, text: "no key ceremony is under way" };
-}
-
-async function readIfVisible(
-  context: ActionContext,
-  active: VaultNode,
-  { name, server }: { readonly name: CeremonyName; readonly server: Server },
-): Promise<CeremonyStatus | undefined> {
-  const read = async () => await readCeremony(active, name, server, nodeRead(context));
-  return await unlessFailed(context, read, ["not-found", "refused", "denied"]);
-}
-
-function ceremonyStateOf(status: CeremonyStatus | undefined): string {
-  if (status === undefined) return "unseen";
-  return status.started ? "started" : "none";
 }

@@ -1,3 +1,4 @@
+import { MAX_AUDIT_LAG_MS } from "../evaluation/limits.ts";
 import { idOf, isClientPath, type Flow } from "../../audit-log/activity/flows.ts";
 import { countSince, startOf, total } from "../../audit-log/activity/series.ts";
 import type { AuditSource, ClusterAudit } from "../../audit-log/cluster-audit.ts";
@@ -30,7 +31,6 @@ export type EvidenceContext = Partial<
 const MAX_NAMES = 20;
 const MAX_FLOWS = 300;
 const MAX_FAILURES = 30;
-const MAX_LAG_MS = 30_000;
 
 /**
  * sealwatch's own reads appear in the leader's log more often than this, so a longer silence means that the log has
@@ -128,8 +128,8 @@ function describeGap(
   at: Timestamp,
 ): string | undefined {
   if (error !== undefined) return `the audit log of ${node} cannot be read`;
-  const isDropping = dropped > 0 && at - droppedAt < MAX_LAG_MS;
-  return lagMs > MAX_LAG_MS || isDropping ? `a part of the audit log of ${node} was not read` : undefined;
+  const isDropping = dropped > 0 && at - droppedAt < MAX_AUDIT_LAG_MS;
+  return lagMs > MAX_AUDIT_LAG_MS || isDropping ? `a part of the audit log of ${node} was not read` : undefined;
 }
 
 function toFailure(group: FailureGroup, othersSucceed: boolean, context: WhyContext): ClientFailure {

@@ -1,7 +1,7 @@
 /*
  * The thresholds of checks that are made in several places. A runbook's threshold is stricter than an alert's, because
  * whoever starts a runbook has noticed something or is about to take a node down. A test checks that the alert rules
- * use the `alert` values. The limits that users can tune are in lib/alert-thresholds.ts.
+ * use the `alert` values. The limits that users can tune are in vocabulary/alert-thresholds.ts.
  */
 
 /** Nodes report their time in whole seconds, so a smaller difference cannot be measured. */
@@ -37,3 +37,6 @@ export const SLOW_WRITE_MS = {
 
 /** Writing two entries to files takes about 0.1 ms. Auditing should never take as long as serving the request. */
 export const SLOW_AUDIT_WRITE_MS = 50;
+
+/** An audit log that is read later than this cannot show that clients are served. */
+export const MAX_AUDIT_LAG_MS = 30_000;

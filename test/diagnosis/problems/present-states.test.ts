@@ -20,10 +20,12 @@ const disk = (used: number, unit = 1) =>
   machine({ disks: [{ path: "/", used: used * unit, free: (100 - used) * unit }] });
 const memory = (availableBytes: number) => machine({ memory: { totalBytes: 100, availableBytes } });
 const secondary = (differs: object) => ({
-  replication: [{ name: "dr", mode: "secondary", state: "stream-wals", connectionState: "ready", ...differs }],
+  replication: [
+    { name: "dr", mode: "secondary", state: "stream-wals", connectionState: "ready", primaries: [], ...differs },
+  ],
 });
 const primary = (connectedSecondaries: number) => ({
-  replication: [{ name: "dr", mode: "primary", knownSecondaries: 2, connectedSecondaries }],
+  replication: [{ name: "dr", mode: "primary", primaries: [], knownSecondaries: 2, connectedSecondaries }],
 });
 const namesIn = (facts: object): readonly string[] => evaluateSketch({ facts }).problems.map(({ name }) => name);
 
@@ -41,6 +43,11 @@ it.each<[string, object, object]>([
   ["license-terminates", { license: { isTerminated: true } }, { license: {} }],
   ["replication-broken", secondary({ connectionState: "transient_failure" }), secondary({})],
   ["replication-broken", secondary({ state: "idle" }), secondary({ state: "merkle-sync" })],
+  [
+    "replication-broken",
+    secondary({ connectionState: undefined, primaries: [{ isConnected: false }] }),
+    secondary({ connectionState: undefined, primaries: [{ isConnected: false }, { isConnected: true }] }),
+  ],
   ["replication-broken", primary(1), primary(2)],
   ["replication-lagging", secondary({ state: "merkle-sync" }), secondary({})],
   ["seal-backend-fails", { failingSeals: ["hsm"] }, { failingSeals: [] }],

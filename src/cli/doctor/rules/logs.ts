@@ -1,3 +1,4 @@
+import { MAX_AUDIT_LAG_MS } from "../../../diagnosis/evaluation/limits.ts";
 import type { AuditSource } from "../../../audit-log/cluster-audit.ts";
 import { leaderOf } from "../../../diagnosis/observation/leader-status.ts";
 import type { LogEvidence } from "../../../diagnosis/logs/log-quote.ts";
@@ -57,8 +58,6 @@ function evaluateSource(node: string, { sources }: LogEvidence, at: Timestamp): 
 const AUDIT_OFFER =
   "no record arrives; with nodes[].auditLog or a shipper, failing callers and recent changes are named";
 
-const MAX_LAG_MS = 30_000;
-
 /** sealwatch's own requests are audited, so a working audit log of the leader gets a record within this time. */
 const MAX_QUIET_MS = 600_000;
 
@@ -110,5 +109,7 @@ function findFault(
   if (error !== undefined) return splitAdvice(error, "correct that, and run doctor again");
   if (dropped > 0 && at - droppedAt < RECENT_MS)
     return [`records were dropped or unreadable in the last hour (about ${dropped} in all)`, IF_TOO_FAST[source]];
-  return lagMs > MAX_LAG_MS ? [`its records are read ${formatDuration(lagMs)} late`, IF_TOO_FAST[source]] : undefined;
+  return lagMs > MAX_AUDIT_LAG_MS
+    ? [`its records are read ${formatDuration(lagMs)} late`, IF_TOO_FAST[source]]
+    : undefined;
 }

@@ -1,3 +1,4 @@
+import { evaluateTokenLife, LASTING_TOKEN_SECONDS } from "../../../diagnosis/evaluation/own-token.ts";
 import { formatDuration } from "../../../lib/duration.ts";
 import { isTimeout, whyOf, type Failure } from "../../../lib/failure.ts";
 import { shortList } from "../../../lib/short-list.ts";
@@ -15,9 +16,6 @@ import { asWritten, missingCapabilities, type HeldCapabilities } from "../../../
 import { notChecked, ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { failureOf, hasToken, valueOf, type ClusterExam, type OperatorTrial } from "../examine.ts";
 import { notTried, type Rule } from "../rule.ts";
-
-/** Warn if a token that sealwatch does not renew expires within this time. */
-const SOON_S = 7 * 86_400;
 
 /** The read token is valid, does not expire soon, and is not a root token. */
 export const token: Rule = {
@@ -50,14 +48,16 @@ function evaluateTtl({ config, token: exam }: ClusterExam): Verdict {
   const left = formatDuration(life.ttlSeconds * 1000);
   if (config.auth !== undefined)
     return ok(`logged in by ${config.auth.method}; sealwatch renews the token (${left} left)`);
-  if (life.ttlSeconds >= SOON_S) return ok(`valid for ${left}`);
+  if (evaluateTokenLife(life) === "good") return ok(`valid for ${left}`);
   return evaluateShortTtl(life, config.token !== undefined && "file" in config.token);
 }
 
-function evaluateShortTtl({ ttlSeconds, creationTtlSeconds, wasRenewed }: OwnToken, isInFile: boolean): Verdict {
+function evaluateShortTtl(life: OwnToken, isInFile: boolean): Verdict {
+  const { ttlSeconds, creationTtlSeconds, wasRenewed } = life;
   const left = formatDuration(ttlSeconds * 1000);
-  // Vault Agent renews a token right after the login, and again while more than a tenth of its TTL is left.
-  if (isInFile && wasRenewed === true && ttlSeconds > creationTtlSeconds / 10 && creationTtlSeconds < SOON_S)
+  // Vault Agent renews a token right after the login.
+  const isRenewed = isInFile && wasRenewed === true && creationTtlSeconds < LASTING_TOKEN_SECONDS;
+  if (isRenewed && evaluateTokenLife(life) === "short-lived")
     return ok(`valid for ${left}, and another program, such as an agent, has renewed it`);
   const fix = isInFile
     ? "if an agent writes its file, check that the agent runs; otherwise let sealwatch log in by itself (clusters[].auth)"

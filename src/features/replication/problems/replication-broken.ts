@@ -1,4 +1,5 @@
 import { defineProblem } from "../../../diagnosis/evaluation/problem.ts";
+import { whyDisconnected } from "../../../diagnosis/observation/replication-link.ts";
 
 export const replicationBroken = defineProblem({
   name: "replication-broken",
@@ -13,16 +14,11 @@ export const replicationBroken = defineProblem({
   needs: ["replication"],
   explains: ["replication-lagging"],
   find: ({ replication }) => {
-    const details = replication.flatMap(
-      ({ name, mode, state, connectionState, knownSecondaries: known, connectedSecondaries: connected }) => {
-        if (connectionState !== undefined && connectionState !== "ready")
-          return [`${name}: not connected to the primary`];
-        if (mode === "secondary" && state === "idle") return [`${name}: idle`];
-        return known !== undefined && connected !== undefined && connected < known
-          ? [`${name}: ${connected} of ${known} secondaries connected`]
-          : [];
-      },
-    );
+    const details = replication.flatMap((status) => {
+      const isIdle = status.mode === "secondary" && status.state === "idle";
+      const why = whyDisconnected(status) ?? (isIdle ? "idle" : undefined);
+      return why === undefined ? [] : [`${status.name}: ${why}`];
+    });
     return details.length === 0 ? [] : [{ detail: details.join("; ") }];
   },
 });

@@ -1,4 +1,5 @@
 import { defineProblem } from "../../../diagnosis/evaluation/problem.ts";
+import { isBehindPrimary } from "../../../diagnosis/observation/replication-link.ts";
 
 export const replicationLagging = defineProblem({
   name: "replication-lagging",
@@ -12,9 +13,7 @@ export const replicationLagging = defineProblem({
   settlesMs: 1_800_000,
   needs: ["replication"],
   find: ({ replication }) => {
-    const details = replication
-      .filter(({ mode, state }) => mode === "secondary" && state !== "stream-wals")
-      .map(({ name, state }) => `${name}: ${state}`);
+    const details = replication.filter(isBehindPrimary).map(({ name, state }) => `${name}: ${state}`);
     return details.length === 0 ? [] : [{ detail: details.join("; ") }];
   },
 });
