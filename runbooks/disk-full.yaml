@@ -29,7 +29,12 @@ inputs:
   cluster: { type: cluster, label: vault_cluster }
   node: { type: string, label: vault_node, default: "", description: "The node, if you know it" }
   mountpoint: { type: string, label: mountpoint, default: "", description: "The file system, if you know it" }
-  percent: { type: int, min: 1, max: 99, default: 85, description: A disk that is fuller than this needs space }
+  percent:
+    type: int
+    min: 0
+    max: 99
+    default: 0
+    description: A disk that is fuller than this needs space; 0 means the configured thresholds
 steps:
   - id: look
     phase: Check
@@ -46,7 +51,7 @@ steps:
       both: ${result.nodes.map(each, each.words).join("\n")}
     otherwise:
       finish: resolved
-      say: No node reports a disk above ${inputs.percent} %. Nodes do not report network file systems, a tmpfs or inodes.
+      say: No node reports a disk above ${result.limit_percent} %. Nodes do not report network file systems, a tmpfs or inodes.
   - id: which
     title: Which node has the full disk?
     when: must_ask
@@ -68,9 +73,9 @@ steps:
   - id: hurry
     phase: Free space
     title: Should `${node}` step down first?
-    summary: "If it is the active node, and more than 95 % full: decide whether it steps down first."
+    summary: "If it is the active node, and its disk is almost full: decide whether it steps down first."
     byHand: ["${program} operator step-down"]
-    when: disk.leads && disk.percent > 95.0 && others_can_lead
+    when: disk.leads && disk.critical && others_can_lead
     ask: >-
       It is the active node, and may fail every request once ${disk.mountpoint} is full. An election costs a few seconds,
       and is worth it if freeing space takes more than a few minutes. First run `df -h` on the standbys: they may be just
@@ -103,8 +108,7 @@ steps:
     manual:
       - &free
         say: >-
-          Get to ${inputs.percent} % or less: grow the volume, or move rotated logs and saved `.snap` files to another
-          disk.
+          Get to ${target} % or less: grow the volume, or move rotated logs and saved `.snap` files to another disk.
         warning: Do not delete or truncate audit logs.
       - when: audit_blocks
         say: &no_sighup "Do not send SIGHUP: an audit device is blocked. Start the runbook audit-device-failure first."
@@ -282,10 +286,11 @@ names:
   # The node's disk at the start, and in a step's own reading.
   disk: steps.disks.nodes.filter(each, each.name == node)[0]
   read: result.nodes.filter(each, each.name == node)[0]
+  target: steps.disks.target_percent
   needs_room: disk.state != "room"
   room_was_seen: >-
     !needs_room || (has(steps.room) && steps.room.nodes.exists(each, each.name == node && each.state == "room"))
-  room_was_typed: has(steps.df) && steps.df.answer <= inputs.percent
+  room_was_typed: has(steps.df) && double(steps.df.answer) <= target
   others_can_lead: steps.look.nodes.margin > 0 && full_nodes.all(name, name == node)
   audit_blocks: steps.look.problems.is.audit_device_blocks == "there"
   must_fail_over: disk.state == "failing" && others_can_lead && !has(steps.room)

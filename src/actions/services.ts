@@ -259,6 +259,7 @@ export type ActionServices = FeatureServices & {
   ) => readonly string[];
   /** If true, checks return no log lines. */
   readonly hidesLogs?: boolean;
+  readonly thresholds?: Diagnosis["thresholds"];
   readonly lastProgress?: LastProgress;
   readonly lastLayout?: Diagnosis["lastLayout"];
   readonly lastProduct?: Diagnosis["lastProduct"];

@@ -33,9 +33,10 @@ export function diagnosisServices(
   diagnosis: Diagnosis,
   clock: Clock,
 ): ActionServices & { readonly diagnose: PollCluster } {
-  const { lastProgress, lastLayout, lastProduct, lastServed } = diagnosis;
+  const { thresholds, lastProgress, lastLayout, lastProduct, lastServed } = diagnosis;
   return {
     diagnose: createPollCluster(diagnosis, clock, POLL_TIMEOUT_MS, "fresh"),
+    thresholds,
     lastProgress,
     lastLayout,
     lastProduct,

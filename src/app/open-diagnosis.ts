@@ -7,6 +7,7 @@ import type { Evaluation } from "../diagnosis/evaluation/evaluation.ts";
 import { isNodeUnsealed } from "../diagnosis/facts/operations.ts";
 import type { FiringAlerts } from "../diagnosis/evaluation/firing.ts";
 import type { Reads, Sources } from "../diagnosis/observation/reads.ts";
+import { PROBLEMS } from "../diagnosis/problems/index.ts";
 import { createStoredMemory, type DiagnosisStore, type StoredMemory } from "../diagnosis/stored-memory.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import type { OpenFeature, Poll } from "../features/feature.ts";
@@ -71,7 +72,7 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
     ({ open }) => open?.({ config, env, logger, isServer: watches !== undefined }) ?? [],
   );
   const { subscribe, ...diagnosis } = withListeners(
-    createDiagnosis(watches === undefined ? withPeriodicReload(memory) : memory),
+    createDiagnosis(watches === undefined ? withPeriodicReload(memory) : memory, PROBLEMS, () => config().thresholds),
   );
   const [readRuns, logsOf] = [createRecordedRuns(), logSource(options)];
   const operatorOf = createOperatorReader(config, env);
@@ -87,7 +88,6 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
       records: options.records,
       unreadRestarts: async (at) => unreadRestarts((await diagnosis.lastLayout(name)).raftHistory?.value, at),
       collectors: collectors ?? usedCollectors(config()),
-      thresholds: config().thresholds,
     }));
   };
   const shown = create("status");

@@ -1,6 +1,7 @@
 import { cacheAge, type Clock, type Timestamp } from "../lib/clock.ts";
 import { finishesInTime } from "../lib/deadline.ts";
 import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";
+import { ALERT_THRESHOLDS, type AlertThresholds } from "../vocabulary/alert-thresholds.ts";
 import { quorum } from "../vocabulary/raft.ts";
 import type { PolicyRule } from "../vocabulary/vault-policy.ts";
 import { compareVersions, parseVersion } from "../vocabulary/version.ts";
@@ -36,6 +37,8 @@ export type DiagnosisMemory = {
 export type Diagnosis = {
   /** Never throws: what cannot be read is reported as unknown. */
   readonly poll: (reads: Reads) => Promise<Evaluation>;
+  /** The thresholds that polls apply to a cluster now. A check applies the same ones to its own reading. */
+  readonly thresholds: (cluster: string) => AlertThresholds;
   readonly lastProgress: LastProgress;
   /** The storage, the members and their versions as they were last reported. Makes no request. */
   readonly lastLayout: (
@@ -97,11 +100,14 @@ const REFUSALS: ReadonlySet<FailureReason> = new Set(["refused", "denied", "not-
 export function createDiagnosis(
   memory: DiagnosisMemory = createDiagnosisMemory(),
   problems: readonly Problem[] = PROBLEMS,
+  configured: (cluster: string) => Partial<AlertThresholds> | undefined = () => undefined,
 ): Diagnosis {
   const denials = new Map<string, Denial>();
   const slowReads = createSlowReads();
   const readLogs = createLogReader();
+  const thresholds: Diagnosis["thresholds"] = (cluster) => ({ ...ALERT_THRESHOLDS, ...configured(cluster) });
   return {
+    thresholds,
     lastProgress: async (cluster) => (await memory.load(cluster))?.last.progress?.value.nodes ?? {},
     lastLayout: async (cluster) => (await memory.load(cluster))?.last ?? {},
     lastOperations: async (cluster) => (await memory.load(cluster))?.last.operations?.value,
@@ -123,6 +129,7 @@ export function createDiagnosis(
           {
             ...reads,
             observation,
+            thresholds: thresholds(cluster.name),
             slowly: slowReads(cluster.name, clock),
             foundBefore: before?.since,
             hadOutage: hadOutage(problems, before),
@@ -134,7 +141,7 @@ export function createDiagnosis(
       ]);
       const state: ClusterState = {
         ...observation,
-        thresholds: reads.thresholds,
+        thresholds: thresholds(cluster.name),
         ...logs,
         facts,
         last: {

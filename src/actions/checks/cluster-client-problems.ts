@@ -9,7 +9,7 @@ import { problemSentence } from "../../diagnosis/views/status-view.ts";
 import type { WhyEntry, WhyAnswer } from "../../diagnosis/why/answer.ts";
 import { writeFixes } from "../../vocabulary/client-fixes.ts";
 import { defineCheck } from "../action.ts";
-import { requiredService } from "../services.ts";
+import { diagnose } from "../shared/diagnosis.ts";
 import { asPrefix, OptionalMount } from "../shared/clients/find-mount.ts";
 import { fixTarget } from "../shared/clients/fix-target.ts";
 
@@ -70,13 +70,8 @@ export const clusterClientProblems = defineCheck({
   }),
   sentence: ({ says }) => says,
   policy: DIAGNOSIS_POLICY,
-  read: async ({ cluster, services, signal }, { mount: typed, alert, client }) => {
-    const diagnose = requiredService(services.diagnose, {
-      task: "say which clients fail",
-      lack: "this process does not diagnose",
-      advice: "run sealwatch status",
-    });
-    const evaluation = await diagnose(cluster, { signal });
+  read: async (context, { mount: typed, alert, client }) => {
+    const evaluation = await diagnose(context);
     const wanted = asPrefix(typed);
     const found = CLIENT_PROBLEMS.flatMap((name) =>
       [...evaluation.problems, ...evaluation.consequences].filter(
@@ -94,7 +89,7 @@ export const clusterClientProblems = defineCheck({
       has_commands: false,
       is_problem: true,
     };
-    const mayName = services.logQuotes !== undefined && services.hidesLogs !== true;
+    const mayName = context.services.logQuotes !== undefined && context.services.hidesLogs !== true;
     const { answer, entry, failure } = await chooseClient(evaluation, {
       client,
       wanted,

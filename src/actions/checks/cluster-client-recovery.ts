@@ -2,7 +2,7 @@ import { z } from "zod";
 import { SHARED_ID } from "../../diagnosis/audit/failure-cause.ts";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { defineCheck } from "../action.ts";
-import { requiredService } from "../services.ts";
+import { diagnose } from "../shared/diagnosis.ts";
 
 export const clusterClientRecovery = defineCheck({
   name: "cluster.client-recovery",
@@ -23,13 +23,8 @@ export const clusterClientRecovery = defineCheck({
   }),
   sentence: ({ says }) => says,
   policy: DIAGNOSIS_POLICY,
-  read: async ({ cluster, services, signal }, { ids, is_problem: isProblem }) => {
-    const diagnose = requiredService(services.diagnose, {
-      task: "say whether clients have recovered",
-      lack: "this process does not diagnose",
-      advice: "run sealwatch status",
-    });
-    const { audit } = await diagnose(cluster, { signal });
+  read: async (context, { ids, is_problem: isProblem }) => {
+    const { audit } = await diagnose(context);
     if (audit?.isCurrent !== true)
       return {
         state: "unknown" as const,

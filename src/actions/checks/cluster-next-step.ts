@@ -20,7 +20,7 @@ import { FailureError } from "../../lib/failure.ts";
 import { NEXT_STEP_CHECK } from "../../vocabulary/manual-remedy.ts";
 import { leastVersionOf } from "../../diagnosis/guards/outdated-nodes.ts";
 import { defineCheck } from "../action.ts";
-import { requiredService } from "../services.ts";
+import { diagnose } from "../shared/diagnosis.ts";
 
 const Names = z.array(z.string());
 
@@ -121,27 +121,23 @@ export const clusterNextStep = defineCheck({
   output: Output,
   sentence: ({ summary }) => summary,
   policy: DIAGNOSIS_POLICY,
-  read: async ({ cluster, services, signal, run }, input) => {
-    const diagnose = requiredService(services.diagnose, {
-      task: "give the next step",
-      lack: "this sealwatch process does not diagnose",
-      advice: "run sealwatch status",
-    });
+  read: async (context, input) => {
+    const { cluster, run } = context;
     // Validate the node's name only at the first reading, because discovery may drop the node later.
     if (input.session === "" && input.node !== "") cluster.node(input.node);
-    const evaluation = asSeenBy(run, await diagnose(cluster, { signal }));
+    const evaluation = asSeenBy(run, await diagnose(context));
     const state = recoveryStateOf(evaluation);
     const { intent, history: before } = sessionOf(input, evaluation);
     const watched = input.outcome === "" ? before.pending : undefined;
     const { step, history } = watched
       ? { step: watched, history: before }
       : advanceRecovery(state, intent, before, input.outcome || "withdrawn");
-    const context = buildContext(state, intent, history);
+    const recovery = buildContext(state, intent, history);
     const following = step.kind === "ask-continue" ? advanceRecovery(state, intent, history, "yes").step : undefined;
     const reading = {
-      ...aboutStep(evaluation, context, step),
-      ...aboutCluster(evaluation, context),
-      ...aboutSurvivors(evaluation, context),
+      ...aboutStep(evaluation, recovery, step),
+      ...aboutCluster(evaluation, recovery),
+      ...aboutSurvivors(evaluation, recovery),
       target_version: intent.version ?? "",
       remaining_names: [...remainingNodes(state, step)],
       awaits_shares: step.kind === "start" && unsealsOnly(nextStep(state, intent, history), step.nodes),
@@ -149,7 +145,7 @@ export const clusterNextStep = defineCheck({
       following: following === undefined ? "" : titleOf(following, cluster.name),
       progress: watched ? progressOf(state, intent, history) : "pending",
       session: JSON.stringify({ intent, history }),
-      replicas: Math.max(cluster.expectedNodes, context.nodes.length),
+      replicas: Math.max(cluster.expectedNodes, recovery.nodes.length),
       in_charge: "",
     };
     const current = watched ? nextStep(state, intent, history) : step;

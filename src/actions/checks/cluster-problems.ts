@@ -15,7 +15,7 @@ import {
   problemSentence,
 } from "../../diagnosis/views/status-view.ts";
 import { defineCheck } from "../action.ts";
-import { requiredService } from "../services.ts";
+import { diagnose } from "../shared/diagnosis.ts";
 import { inSentences } from "../shared/preconditions.ts";
 
 /** Not a boolean, because `!is.hanging_leader` would treat "unknown" as "not there". */
@@ -93,14 +93,9 @@ export const clusterProblems = defineCheck({
       ? result.says
       : `No problem found${result.unknown_names.length === 0 ? "" : `; ${result.unknown_names.length} could not be checked`}.`,
   policy: DIAGNOSIS_POLICY,
-  read: async ({ cluster, services, signal, run }, { node, despite = "", alert = "" }) => {
-    const diagnose = requiredService(services.diagnose, {
-      task: "say what is wrong with the cluster",
-      lack: "this sealwatch process does not diagnose",
-      advice: "run sealwatch status",
-    });
-    if (node !== undefined) cluster.node(node);
-    const seen = asSeenBy(run, await diagnose(cluster, { signal }));
+  read: async (context, { node, despite = "", alert = "" }) => {
+    if (node !== undefined) context.cluster.node(node);
+    const seen = asSeenBy(context.run, await diagnose(context));
     const evaluation = withoutProblems(seen, despite.split(" "));
     return {
       ...toOutput(evaluation, node, alert.trim()),

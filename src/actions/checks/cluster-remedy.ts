@@ -6,7 +6,7 @@ import { isAlwaysAllowed, objectToInstruction } from "../../diagnosis/guards/ins
 import { asSeenBy, objectAsRunInCharge } from "../../diagnosis/advice/run-in-charge.ts";
 import { MANUAL_REMEDIES, OLDER_IMAGE, REMEDY_CHECK, type Instruction } from "../../vocabulary/manual-remedy.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { requiredService } from "../services.ts";
+import { diagnose } from "../shared/diagnosis.ts";
 import { objectToOlderImage } from "../shared/kubernetes/older-image.ts";
 
 const STATEFUL_SET_MS = 2000;
@@ -29,14 +29,8 @@ export const clusterRemedy = defineCheck({
   sentence: ({ objection }, { kind }) => objection || `No known problem forbids this ${kind}.`,
   policy: DIAGNOSIS_POLICY,
   read: async (context, input) => {
-    const { cluster, services, signal, run } = context;
     if (isAlwaysAllowed(input)) return { objection: "", check_first: "" };
-    const diagnose = requiredService(services.diagnose, {
-      task: "say whether a remedy is safe",
-      lack: "this sealwatch process does not diagnose",
-      advice: "run sealwatch status",
-    });
-    const evaluation = asSeenBy(run, await diagnose(cluster, { signal }));
+    const evaluation = asSeenBy(context.run, await diagnose(context));
     const check = diskCheckOf(evaluation, nodesBroughtBack(evaluation, input));
     return {
       objection:

@@ -3,7 +3,7 @@ import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { findStaleNodes } from "../../diagnosis/guards/stale-nodes.ts";
 import { STALE_NODES_CHECK } from "../../vocabulary/manual-remedy.ts";
 import { defineCheck } from "../action.ts";
-import { requiredService } from "../services.ts";
+import { diagnose } from "../shared/diagnosis.ts";
 
 /** An emergency seal ends when a reopening run has read this check and it has named no node. */
 export const staleNodes = defineCheck({
@@ -22,12 +22,5 @@ export const staleNodes = defineCheck({
       ? "Every node follows the leader, or is sealed or stopped."
       : `Revoked tokens may still work on ${nodes.join(", ")}.`,
   policy: DIAGNOSIS_POLICY,
-  read: async ({ cluster, services, signal }) => {
-    const diagnose = requiredService(services.diagnose, {
-      task: "find the nodes on which revoked tokens may work",
-      lack: "this sealwatch process does not diagnose",
-      advice: "run sealwatch status",
-    });
-    return { nodes: [...findStaleNodes(await diagnose(cluster, { signal }))] };
-  },
+  read: async (context) => ({ nodes: [...findStaleNodes(await diagnose(context))] }),
 });

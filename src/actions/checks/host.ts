@@ -1,22 +1,23 @@
 import { z } from "zod";
+import {
+  findShortages,
+  isNearShortage,
+  type MachineLoad,
+  type Shortages,
+} from "../../diagnosis/evaluation/shortages.ts";
+import { MACHINE } from "../../diagnosis/latency/causes.ts";
 import { FailureError } from "../../lib/failure.ts";
+import type { AlertThresholds } from "../../vocabulary/alert-thresholds.ts";
 import { sysHostInfo } from "../../vault/endpoints/server.ts";
-import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck } from "../action.ts";
 import { labeledList } from "../sentence.ts";
 import { pause } from "../shared/calls.ts";
 import type { Host } from "../../diagnosis/observation/hosts.ts";
+import { thresholdsFor } from "../shared/diagnosis.ts";
 import { hostBetween, openHosts } from "../shared/host.ts";
 
 const Names = z.array(z.string());
 const SAMPLE_INTERVAL_MS = 2000;
-
-/**
- * The percentages at which a resource is reported. `iowait` is time in which a processor had nothing to do but wait for
- * the disk.
- */
-const LIMITS = { disk: 90, memory: 95, cpu: 90, iowait: 20 } as const;
-const NEAR = 2 / 3;
 
 /**
  * Reads disk and memory use of each unsealed node, and its CPU use over two seconds. OpenBao's standbys also respond
@@ -52,10 +53,12 @@ export const host = defineCheck({
     disk_unknown_names: Names.describe("Nodes in `nodes` that reported no file system."),
     memory_unknown_names: Names.describe("Nodes in `nodes` that did not report their memory."),
     cpu_unknown_names: Names.describe("Nodes in `nodes` whose `cpu_percent` and `iowait_percent` are unknown."),
-    full_names: Names.describe("Nodes with a disk that is 90 % full or more."),
-    memory_names: Names.describe("Nodes whose memory is 95 % used or more."),
-    busy_names: Names.describe("Nodes whose processors are 90 % busy or more."),
-    waiting_names: Names.describe("Nodes whose processors wait for a disk for 20 % of the time or more."),
+    full_names: Names.describe("Nodes with the problem `disk-full`."),
+    memory_names: Names.describe("Nodes with the problem `memory-low`."),
+    busy_names: Names.describe(`Nodes whose processors are ${MACHINE.busy} % busy or more.`),
+    waiting_names: Names.describe(
+      `Nodes whose processors wait for a disk for ${MACHINE.ioWait} % of the time or more.`,
+    ),
     odd_names: Names.describe("Nodes in any of `full_names`, `memory_names`, `busy_names` and `waiting_names`."),
     alone_name: z
       .string()
@@ -79,14 +82,19 @@ export const host = defineCheck({
     const loads = (await read()).flatMap(({ node: { name }, info }, at): readonly Load[] => {
       const first = before[at]?.info;
       const load = first && info && hostBetween(first, info);
-      return load === undefined ? [] : [{ ...load, name }];
+      return info === undefined || load === undefined ? [] : [{ ...info, ...load, name }];
     });
-    return { ...evaluateHosts(loads.map(toHostUsage), nodes), ...unknownOf(loads), words: loads.map(describeLoad) };
+    return {
+      nodes: loads.map(toHostUsage),
+      untold_names: nodes.map(({ name }) => name).filter((name) => loads.every((each) => each.name !== name)),
+      ...unknownOf(loads),
+      ...shortagesOf(loads, thresholdsFor(context)),
+      words: loads.map(describeLoad),
+    };
   },
 });
 
-type Load = Host & { readonly name: string };
-type HostUsage = ReturnType<typeof toHostUsage>;
+type Load = MachineLoad & { readonly name: string };
 
 function toHostUsage({ name, busyPercent, ioWaitPercent, availableMemoryPercent, fullestDisk }: Load) {
   return {
@@ -99,22 +107,18 @@ function toHostUsage({ name, busyPercent, ioWaitPercent, availableMemoryPercent,
   };
 }
 
-function evaluateHosts(numbers: readonly HostUsage[], nodes: readonly VaultNode[]) {
-  const namesOf = (wanted: (each: HostUsage) => boolean): string[] => numbers.filter(wanted).map(({ name }) => name);
-  const full = namesOf(({ disk_percent: disk }) => disk >= LIMITS.disk);
-  const memory = namesOf(({ memory_percent: used }) => used >= LIMITS.memory);
-  const busy = namesOf(({ cpu_percent: cpu }) => cpu >= LIMITS.cpu);
-  const waiting = namesOf(({ iowait_percent: iowait }) => iowait >= LIMITS.iowait);
-  const odd = [full, memory, busy, waiting].flat();
+function shortagesOf(loads: readonly Load[], thresholds: AlertThresholds) {
+  const shortOf = (...resources: readonly (keyof Shortages)[]): string[] =>
+    loads.filter((load) => resources.some((each) => findShortages(load, thresholds)[each])).map(({ name }) => name);
+  const odd = shortOf("disk", "memory", "cpu", "ioWait");
+  const isAlone = loads.length > 1 && loads.filter((load) => isNearShortage(load, thresholds)).length === 1;
   return {
-    nodes: [...numbers],
-    untold_names: nodes.map(({ name }) => name).filter((name) => numbers.every((each) => each.name !== name)),
-    full_names: full,
-    memory_names: memory,
-    busy_names: busy,
-    waiting_names: waiting,
-    odd_names: namesOf(({ name }) => odd.includes(name)),
-    alone_name: aloneOf(numbers),
+    full_names: shortOf("disk"),
+    memory_names: shortOf("memory"),
+    busy_names: shortOf("cpu"),
+    waiting_names: shortOf("ioWait"),
+    odd_names: odd,
+    alone_name: isAlone ? (odd[0] ?? "") : "",
   };
 }
 
@@ -126,21 +130,6 @@ function unknownOf(loads: readonly Load[]) {
     memory_unknown_names: without("availableMemoryPercent"),
     cpu_unknown_names: without("busyPercent"),
   };
-}
-
-function aloneOf(numbers: readonly HostUsage[]): string {
-  const [first, ...others] = numbers.filter((each) => highestUsage(each) >= NEAR);
-  return first !== undefined && others.length === 0 && numbers.length > 1 && highestUsage(first) >= 1 ? first.name : "";
-}
-
-/** The highest use of any resource, as a share of its limit: 1 is at the limit. */
-function highestUsage(each: HostUsage): number {
-  return Math.max(
-    each.disk_percent / LIMITS.disk,
-    each.memory_percent / LIMITS.memory,
-    each.cpu_percent / LIMITS.cpu,
-    each.iowait_percent / LIMITS.iowait,
-  );
 }
 
 function describeLoad({

@@ -1,4 +1,3 @@
-import { ALERT_THRESHOLDS } from "../../vocabulary/alert-thresholds.ts";
 import { stopwatch, type Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
@@ -177,7 +176,7 @@ function readPriorityOf(
   found: Dependency["found"],
 ): "urgent" | "warned" | "none" {
   if (found === undefined) return "none";
-  const days = thresholds?.clientExpiryDays ?? ALERT_THRESHOLDS.clientExpiryDays;
+  const days = thresholds.clientExpiryDays;
   const urgencies = (found.expiries ?? []).map((each) => [
     urgencyOf(each, observation.at, days),
     urgencyOf(each, found.at, days),

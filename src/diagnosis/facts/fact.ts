@@ -1,6 +1,7 @@
 import type { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
+import type { AlertThresholds } from "../../vocabulary/alert-thresholds.ts";
 import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { CallOptions } from "../../vault/call.ts";
 import type { Product } from "../../vault/cluster.ts";
@@ -42,6 +43,7 @@ export type SlowRead = <T>(name: string, read: (call: Required<CallOptions>) => 
 /** The input of a fact: the nodes' responses at this poll, and further reads. */
 export type FactReads = Reads & {
   readonly observation: Observation & { readonly leaderStatus: LeaderStatus };
+  readonly thresholds: AlertThresholds;
   readonly slowly: SlowRead;
   /** When each of the last poll's problems began, by `NAME NODE`. For reads that are made only on suspicion. */
   readonly foundBefore?: Readonly<Record<string, Timestamp>> | undefined;

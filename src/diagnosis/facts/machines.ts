@@ -1,5 +1,6 @@
 import { FailureError, toFailure, type Failure } from "../../lib/failure.ts";
 import type { HostInfo } from "../../vault/endpoints/server.ts";
+import { diskPercent } from "../evaluation/shortages.ts";
 import { callBudget } from "../observation/call-budget.ts";
 import { defineFact } from "./fact.ts";
 import { readHosts } from "../observation/hosts.ts";
@@ -51,18 +52,13 @@ async function fetchMachines(reads: Reads, probes: readonly NodeProbe[]): Promis
   };
 }
 
-/** One finding for each node with a disk that is fuller than `percent` and has less room than `freeBytes`. */
-export function fullDisks(
+/** One finding for each node that has such a disk. */
+export function diskFindings(
   found: Machines,
-  percent: number,
-  freeBytes = Infinity,
+  isShort: (disk: Machine["disks"][number]) => boolean,
 ): readonly { node: string; detail: string }[] {
   return found.machines.flatMap(({ node, disks }) => {
-    const full = disks.flatMap(({ path, used, free }) => {
-      if (used === undefined || free === undefined) return [];
-      const share = (100 * used) / (used + free);
-      return share > percent && free < freeBytes ? [`${path} is ${Math.round(share)} % full`] : [];
-    });
-    return full.length === 0 ? [] : [{ node, detail: full.join(", ") }];
+    const details = disks.filter(isShort).map((disk) => `${disk.path} is ${Math.round(diskPercent(disk))} % full`);
+    return details.length === 0 ? [] : [{ node, detail: details.join(", ") }];
   });
 }

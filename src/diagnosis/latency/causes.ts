@@ -50,7 +50,7 @@ const OVERLOAD = {
 } as const;
 
 /** The thresholds for an exhausted machine, in percent. */
-export const MACHINE = { busy: 85, availableMemory: 5, usedSwap: 50 } as const;
+export const MACHINE = { busy: 85, ioWait: 20, availableMemory: 5, usedSwap: 50 } as const;
 
 /**
  * One explanation for slowness. `score`, from 0 to 1, is the share of the request time that it explains, or the

@@ -1,6 +1,5 @@
 import type { BackupWatch } from "../../backup/watch.ts";
 import type { FeatureSources } from "../../features/feature.ts";
-import type { AlertThresholds } from "../../vocabulary/alert-thresholds.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { ClusterLogs } from "../../server-log/node-log.ts";
@@ -52,7 +51,6 @@ export type Sources = FeatureSources & {
   readonly auditDevice?: string | undefined;
   /** The collectors in use; default: none. */
   readonly collectors?: ReadonlySet<string> | undefined;
-  readonly thresholds?: Partial<AlertThresholds> | undefined;
 };
 
 /** The reads that a poll may make on a cluster until its deadline. Each read is made on first use and shared by all callers. */

@@ -1,5 +1,6 @@
-import { fullDisks } from "../facts/machines.ts";
+import { diskFindings } from "../facts/machines.ts";
 import { defineProblem, thresholdsOf } from "../evaluation/problem.ts";
+import { isDiskFull } from "../evaluation/shortages.ts";
 
 export const diskFull = defineProblem({
   name: "disk-full",
@@ -14,8 +15,5 @@ export const diskFull = defineProblem({
   needs: ["machines"],
   explains: ["disk-low"],
   doubt: ({ last }) => last.machines?.value.failure,
-  find: (state) => {
-    const { diskFullPercent, diskFullFreeGibibytes } = thresholdsOf(state);
-    return fullDisks(state.machines, diskFullPercent, diskFullFreeGibibytes * 2 ** 30);
-  },
+  find: (state) => diskFindings(state.machines, (disk) => isDiskFull(disk, thresholdsOf(state))),
 });

@@ -1,5 +1,6 @@
-import { fullDisks } from "../facts/machines.ts";
+import { diskFindings } from "../facts/machines.ts";
 import { defineProblem, thresholdsOf } from "../evaluation/problem.ts";
+import { isDiskLow } from "../evaluation/shortages.ts";
 
 export const diskLow = defineProblem({
   name: "disk-low",
@@ -13,5 +14,5 @@ export const diskLow = defineProblem({
   settlesMs: 0,
   needs: ["machines"],
   doubt: ({ last }) => last.machines?.value.failure,
-  find: (state) => fullDisks(state.machines, thresholdsOf(state).diskLowPercent),
+  find: (state) => diskFindings(state.machines, (disk) => isDiskLow(disk, thresholdsOf(state))),
 });

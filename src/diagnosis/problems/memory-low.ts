@@ -1,4 +1,5 @@
 import { defineProblem, thresholdsOf } from "../evaluation/problem.ts";
+import { isMemoryLow, memoryPercent } from "../evaluation/shortages.ts";
 
 export const memoryLow = defineProblem({
   name: "memory-low",
@@ -12,9 +13,9 @@ export const memoryLow = defineProblem({
   needs: ["machines"],
   doubt: ({ last }) => last.machines?.value.failure,
   find: (state) =>
-    state.machines.machines.flatMap(({ node, memory }) => {
-      if (memory === undefined) return [];
-      const used = 100 - (100 * memory.availableBytes) / memory.totalBytes;
-      return used > thresholdsOf(state).memoryUsedPercent ? [{ node, detail: `${Math.round(used)} % in use` }] : [];
-    }),
+    state.machines.machines.flatMap(({ node, memory }) =>
+      memory !== undefined && isMemoryLow(memory, thresholdsOf(state))
+        ? [{ node, detail: `${Math.round(memoryPercent(memory))} % in use` }]
+        : [],
+    ),
 });

@@ -8,7 +8,7 @@ import { SYNC_GROUPS } from "./grants.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { refusal } from "../../lib/failure.ts";
 import { defineCheck } from "../../actions/action.ts";
-import { requiredService } from "../../actions/services.ts";
+import { diagnose } from "../../actions/shared/diagnosis.ts";
 import { PROBLEMS } from "./problems/index.ts";
 
 const Output = z.object({
@@ -41,15 +41,11 @@ export const clusterSecretDelivery = defineCheck({
   sentence: ({ says }) => says,
   policy: [],
   usesDiagnosis: true,
-  read: async ({ cluster, services, signal }, { alert, id }) => {
+  read: async (context, { alert, id }) => {
+    const { cluster, services, signal } = context;
     const task = "check secret delivery";
-    const diagnose = requiredService(services.diagnose, {
-      task,
-      lack: "this process does not diagnose",
-      advice: "run sealwatch status",
-    });
     await untilAborted(Promise.resolve(services.refreshDelivery?.(cluster.name)), signal, task);
-    const evaluation = await diagnose(cluster, { signal });
+    const evaluation = await diagnose(context);
     const delivery = deliveryOf(evaluation);
     if (delivery === undefined) throw refusal(`cannot ${task}: the diagnosis ran out of time; try again`);
     const named = PROBLEMS.find((each) => [each.name, each.alert].includes(alert.trim()));

@@ -34,11 +34,11 @@ async function read(
 describe("vault.host", () => {
   it.each([
     { name: "nothing is short", machine: {}, odd: [] },
-    { name: "the fullest disk is at 90 %", machine: { disk: 90 }, odd: ["full_names"] },
+    { name: "the fullest disk is above 95 %", machine: { disk: 95.1 }, odd: ["full_names"] },
     { name: "the processors worked 9 of 10 s", machine: { busy: 9 }, odd: ["busy_names"] },
     { name: "they waited for the disk 2 of 10 s", machine: { iowait: 2 }, odd: ["waiting_names"] },
-    { name: "memory is at 95 %", machine: { memory: 95 }, odd: ["memory_names"] },
-    { name: "each is just below", machine: { disk: 89.9, busy: 8.9, iowait: 1.9 - 1, memory: 94.9 }, odd: [] },
+    { name: "memory is above 90 %", machine: { memory: 90.1 }, odd: ["memory_names"] },
+    { name: "each is just below", machine: { disk: 95, busy: 8.4, iowait: 1.5, memory: 90 }, odd: [] },
   ])("names what is short when $name", async ({ machine, odd }) => {
     const result = await read(machine);
     const lists = ["full_names", "memory_names", "busy_names", "waiting_names"] as const;
@@ -63,9 +63,9 @@ describe("vault.host", () => {
       }));
       return (await host.read({ ...contextOf(fake), cluster: { ...fake.cluster, nodes } }, {}))["alone_name"];
     };
-    expect(await diskOf([95, 20, 59])).toBe("vault-0");
-    expect(await diskOf([20, 95, 61])).toBe("");
-    expect(await diskOf([89, 20, 20])).toBe("");
+    expect(await diskOf([96, 20, 63])).toBe("vault-0");
+    expect(await diskOf([20, 96, 64])).toBe("");
+    expect(await diskOf([95, 20, 20])).toBe("");
     expect(await diskOf([20, 20, 20])).toBe("");
   });
 

@@ -171,6 +171,36 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
     });
 
     describe("without an alert", () => {
+      it("with a lower threshold in the configuration: the run waits for space as long as status reports the disk", async () => {
+        const config = () => ({ thresholds: { diskLowPercent: 60 }, exporter: { collectors: ["host", "problems"] } });
+        await using fixture = await startDrill({ product, nodes: 1 }, { config });
+        const node = await fixture.cluster.activeNode();
+        await using disk = await mountSmallDisk(join(node.directory, "spare"), 32);
+        const [kept, log] = [join(disk.path, "kept"), join(disk.path, "server.log.1")];
+        await disk.fill(kept, 0.59);
+        await disk.fill(log, 0.61);
+        const isReported = async (): Promise<boolean> =>
+          (await fixture.terminal("status", "--json")).includes(`${disk.path} is`);
+
+        const carried = await runDrill(
+          fixture,
+          { command: `runbook disk-full node=${node.name} mountpoint=${disk.path}` },
+          {
+            find: doneBy("alice"),
+            room: async (moment) => {
+              expect(briefingOf(moment.loaded.run, "room").text).toContain("60 % or less");
+              expect(await isReported()).toBe(true);
+              await rm(log);
+            },
+            records: doneBy("alice"),
+          },
+        );
+
+        expect(pathOf(carried.ended)).toContain("room");
+        expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
+        expect(await isReported()).toBe(false);
+      });
+
       it("with vault.db filling its disk: the server exits, a person names it, and it is started on a larger volume", async () => {
         await using fixture = await startDrill({ product, nodes: 3 });
         const { cluster } = fixture;
