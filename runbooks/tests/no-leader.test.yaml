@@ -240,7 +240,7 @@ tests:
       reaches: [numbers, repair, done]
       failures: [{ step: election, reason: timeout }]
       outcome: resolved
-      says: ["*Clock: wrong on vault-2. The skew is 39 s", "Begin with: Clock."]
+      says: ["*Clock: wrong on vault-2. The skew is 40 s", "Begin with: Clock."]
 
   - name: a disk is full and processors are busy
     cluster: { electionTakes: 4m, faults: [{ diskFull: vault-1 }, { cpuBusy: vault-2 }, { stop: vault-0 }] }

@@ -2,12 +2,13 @@ import { withoutRole, type NodeState } from "../../diagnosis/observation/node-st
 import {
   createMembershipResolver,
   viewNode,
+  isLocalFailure,
   maskForeignNodes,
   type NodeView,
 } from "../../diagnosis/observation/observation.ts";
 import { probeNode, type NodeProbe, type ProbeKind } from "../../diagnosis/observation/probe-nodes.ts";
 import { repeatIfStalled } from "../../lib/clock.ts";
-import { FailureError, type Obstacle } from "../../lib/failure.ts";
+import { FailureError } from "../../lib/failure.ts";
 import { findLeaderNamedBy, routesToLeader } from "../../vocabulary/leadership.ts";
 import type { SysHealth } from "../../vault/endpoints/health.ts";
 import type { VaultNode } from "../../vault/node.ts";
@@ -121,100 +122,29 @@ export function leaderNamedBy(report: ObservedNode, reports: readonly ObservedNo
 }
 
 /** The server reports whole seconds, which drops half a second on average. */
-export const HALF_A_SECOND_MS = 500;
+const HALF_A_SECOND_MS = 500;
 
 /**
  * Milliseconds by which a node's clock is ahead of ours; negative if it is behind. Accurate to half a second plus the
- * network delay.
+ * network delay. The read is repeated if this process stalled, because the stall would look like a clock difference.
  */
 export async function readClockAhead(context: ActionContext, node: VaultNode): Promise<number> {
-  return await compareClocks(context, async () => {
+  const read = async (): Promise<number> => {
     const { serverTimeSeconds } = await node.health(nodeRead(context));
     return serverTimeSeconds * 1000 + HALF_A_SECOND_MS - context.clock.now();
-  });
+  };
+  return await repeatIfStalled(context.clock, read, ({ status }) => status === "fulfilled");
 }
-
-/** Repeats the comparison if this process stalled during it, because the stall would look like a clock difference. */
-export async function compareClocks(context: ActionContext, readAheadMs: () => Promise<number>): Promise<number> {
-  return await repeatIfStalled(
-    context.clock,
-    readAheadMs,
-    (result) => result.status === "fulfilled" && !Number.isNaN(result.value),
-  );
-}
-
-/** Why sealwatch cannot talk to live nodes, in singular and plural, and what to do about it. */
-type ObstacleText = { readonly one: string; readonly many: string; readonly todo: string };
-
-const OBSTACLES: Record<Exclude<Obstacle, "own-side">, ObstacleText> = {
-  "certificate-expired": {
-    one: "its certificate has expired",
-    many: "their certificates have expired",
-    todo: "renew what has expired, and have each server reload it (SIGHUP, no restart)",
-  },
-  "certificate-not-yet-valid": {
-    one: "its certificate is not valid yet",
-    many: "their certificates are not valid yet",
-    todo: "compare the clocks of the servers with that of sealwatch",
-  },
-  "certificate-name": {
-    one: "its certificate has another name",
-    many: "their certificates have other names",
-    todo: "set tls.serverName in sealwatch's configuration to a name that is in the certificate",
-  },
-  "certificate-authority": {
-    one: "its certificate is from a CA that sealwatch does not know",
-    many: "their certificates are from a CA that sealwatch does not know",
-    todo: "set tls.caFile in sealwatch's configuration to the CA's certificate",
-  },
-  "certificate-refused": {
-    one: "its certificate is not accepted",
-    many: "their certificates are not accepted",
-    todo: "check the certificate: it may be revoked, or not issued for servers",
-  },
-  "not-tls": {
-    one: "it does not speak TLS",
-    many: "they do not speak TLS",
-    todo: "check the port, and whether the address must begin with http://",
-  },
-  "connection-ended": {
-    one: "it accepts sealwatch's connections and closes them",
-    many: "they accept sealwatch's connections and close them",
-    todo: "set tls.certFile and tls.keyFile in sealwatch's configuration: the server may want a client certificate",
-  },
-};
-
-const RATE_LIMITED: ObstacleText = {
-  one: "a rate limit quota refuses sealwatch",
-  many: "a rate limit quota refuses sealwatch",
-  todo: "raise the limit from another address",
-};
 
 /**
  * Describes the nodes that do not report their health but show signs of life; undefined if there are none. Only a node
  * that refuses connections, times out or cannot be resolved may be considered lost.
  */
 export function describeRefusing(readings: readonly NodeReading[]): string | undefined {
-  const refusing = readings.flatMap(({ node, state, failure }) =>
-    failure !== undefined && (state === "unknown" || failure.obstacle !== undefined)
-      ? [{ name: node.name, words: obstacleTextOf(failure) }]
+  const sentences = readings.flatMap(({ node, state, view, failure }) =>
+    state === "unknown" || view.contact === "refuses-us" || isLocalFailure(view)
+      ? `${node.name} may be running (${failure?.message})`
       : [],
   );
-  const kinds = [...new Set(refusing.map(({ words: text }) => text))];
-  const sentences = kinds.map((text) => {
-    const names = refusing.filter((node) => node.words === text).map(({ name }) => name);
-    if (typeof text === "string") return `nothing says that ${joinWithAnd(names)} is lost: ${text}`;
-    return `${joinWithAnd(names)} ${names.length === 1 ? `is there: ${text.one}` : `are there: ${text.many}`}; ${text.todo}`;
-  });
-  return sentences.length === 0 ? undefined : sentences.join(". ");
-}
-
-function obstacleTextOf({ obstacle, reason, message }: FailureError): ObstacleText | string {
-  if (obstacle !== undefined && obstacle !== "own-side") return OBSTACLES[obstacle];
-  return reason === "rate-limited" ? RATE_LIMITED : message;
-}
-
-/** Joins names as "a", "a and b", or "a, b and c". */
-export function joinWithAnd(names: readonly string[]): string {
-  return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
+  return sentences.length === 0 ? undefined : sentences.join(", and ");
 }

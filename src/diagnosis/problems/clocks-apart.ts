@@ -1,5 +1,5 @@
-import { MAX_CLOCK_SKEW_SECONDS } from "../evaluation/limits.ts";
 import { defineProblem } from "../evaluation/problem.ts";
+import { compareClocks } from "../observation/clocks.ts";
 
 /** Each node validates tokens, leases and certificates by its own clock. */
 export const clocksApart = defineProblem({
@@ -11,14 +11,9 @@ export const clocksApart = defineProblem({
   alert: "VaultClocksApart",
   settlesMs: 300_000,
   find: ({ nodes }) => {
-    const reported = nodes.flatMap(({ name, clockSkewSeconds: skew }) => (skew === undefined ? [] : [{ name, skew }]));
-    const skews = reported.map(({ skew }) => skew);
-    if (Math.max(...skews) - Math.min(...skews) <= MAX_CLOCK_SKEW_SECONDS) return [];
-    return [
-      {
-        detail: `against the clock of sealwatch: ${reported.map(({ name, skew }) => `${name} ${signed(skew)} s`).join(", ")}`,
-      },
-    ];
+    const { skews, oddNames } = compareClocks(nodes);
+    const listed = skews.map(({ name, seconds }) => `${name} ${signed(seconds)} s`).join(", ");
+    return oddNames.length === 0 ? [] : [{ detail: `against the clock of sealwatch: ${listed}` }];
   },
 });
 

@@ -27,6 +27,14 @@ describe("vault.clocks", () => {
     { name: "one is 5 s behind", ahead: [0, -5, 0], spread: 5, odd: ["vault-1"], refused: false, ours: false },
     { name: "one is 2 s ahead", ahead: [0, 0, 2], spread: 2, odd: [], refused: false, ours: false },
     { name: "one is 4 s ahead", ahead: [0, 0, 4], spread: 4, odd: ["vault-2"], refused: false, ours: false },
+    {
+      name: "none is far from the median",
+      ahead: [-2, 0, 1],
+      spread: 3,
+      odd: ["vault-0"],
+      refused: false,
+      ours: false,
+    },
     { name: "one is 30 s ahead", ahead: [30, 0, 0], spread: 30, odd: ["vault-0"], refused: true, ours: false },
     {
       name: "two are left, and one of them is off",

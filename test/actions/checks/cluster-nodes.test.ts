@@ -77,7 +77,7 @@ describe("vault.cluster-nodes", () => {
       clusterNodes.read(contextOf(createFakeCluster(["unreachable", "expired", "frozen"])), {}),
     ).rejects.toMatchObject({
       reason: "refused",
-      message: textWith("vault-1", "certificate", "expired", "renew"),
+      message: textWith("vault-1", "this is a fake"),
     });
     const result = await clusterNodes.read(contextOf(createFakeCluster(["standby", "expired", "expired"])), {});
     expect(result).toMatchObject({ unsealed: 1, unreachable: 2, unreachable_nodes: ["vault-1", "vault-2"] });

@@ -1,6 +1,6 @@
 import { formatGap, singleAddressGaps } from "../../../diagnosis/evaluation/gaps.ts";
 import { viewOf } from "../../../diagnosis/observation/leader-status.ts";
-import { MAX_CLOCK_SKEW_SECONDS } from "../../../diagnosis/evaluation/limits.ts";
+import { compareClocks } from "../../../diagnosis/observation/clocks.ts";
 import { reportedClusterId, type NodeView } from "../../../diagnosis/observation/observation.ts";
 import { PROBLEMS } from "../../../diagnosis/problems/index.ts";
 import { buildStatusView, unknownLines, relevantUnknowns } from "../../../diagnosis/views/status-view.ts";
@@ -166,11 +166,10 @@ export const clock: Rule = {
   name: "clock",
   evaluate: (exam) => {
     const found = reportProblems(exam, "clock");
-    const skews = exam.evaluation.nodes.flatMap(({ clockSkewSeconds }) => clockSkewSeconds ?? []);
+    const { skews, commonSkewSeconds: skew } = compareClocks(exam.evaluation.nodes);
     if (found.length > 0 || skews.length === 0) return found;
-    const least = skews.toSorted((left, right) => Math.abs(left) - Math.abs(right))[0] ?? 0;
-    if (Math.abs(least) <= MAX_CLOCK_SKEW_SECONDS) return [ok("the clocks agree with sealwatch's")];
-    const seen = `this machine's clock is ${Math.abs(least)} s ${least > 0 ? "behind" : "ahead of"} the nodes'`;
+    if (skew === 0) return [ok("the clocks agree with sealwatch's")];
+    const seen = `this machine's clock is ${Math.abs(skew)} s ${skew > 0 ? "behind" : "ahead of"} the nodes'`;
     return [
       warning(seen, "synchronise it with NTP (chronyc tracking); JWTs and certificates are validated against it"),
     ];
