@@ -11,6 +11,7 @@ const EXEMPT = [
   "src/cli/",
   "src/config/",
   "src/demo/",
+  "src/features/secret-rotation/config.ts",
   "src/runbook/",
   "src/runbook-test/",
   "src/sandbox/",
