@@ -110,7 +110,7 @@ describe("steps at before-recovery of no-leader", () => {
       people: [{ at: "fix.acme_owner", abort: "the owner refuses" }],
       expect: { outcome: "aborted", says: ["Ask the owner of prod."], neverReaches: ["fix.copies"] },
     };
-    const people = [{ at: "fix.way", answer: "no" }, ...test.people];
+    const people = [{ at: "fix.start_node", skip: "it exits again" }, { at: "fix.way", answer: "no" }, ...test.people];
     const files = { ...SIGN_OFF, ...own("steps: [{ id: fix, include: recover-cluster }]") };
     expect(await differences(files, { ...test, people })).toEqual([]);
   });

@@ -69,9 +69,9 @@ function storeContract(load: Parameters<typeof startOn>[0]): void {
     Object.fromEntries(JSON.parse((await sealwatch("runs", "--json")).out).map(({ id, state }) => [id, state]));
   const eventsOf = async (id: string) => (await program.app.core.store.runs.read(id)).map(({ event }) => event);
 
-  async function expectWhole(id: string, outcome: string): Promise<void> {
+  async function expectWhole(id: string, outcome: string, shown = outcome): Promise<void> {
     expect((await states())[id]).toBe(outcome);
-    for (const screen of firstScreens(await eventsOf(id))) expect(screen.toLowerCase()).toContain(outcome);
+    for (const screen of firstScreens(await eventsOf(id))) expect(screen.toLowerCase()).toContain(shown);
     for (const path of [id, `${id}/export.md`, `${id}/export.json`])
       expect((await fetch(`${program.app.address}/runs/${path}`)).status).toBe(200);
     const file = join(program.directory, `${id}.json`);
@@ -85,7 +85,7 @@ function storeContract(load: Parameters<typeof startOn>[0]): void {
   });
 
   it.each(ENDED)("shows, exports and verifies the ended %s", async (id) => {
-    await expectWhole(id, "resolved");
+    await expectWhole(id, "resolved", id === "run-seal" ? "sealed" : "resolved");
     expect(await sealwatch("follow", id, "--details")).toMatchObject({ code: 0 });
     expect(await sealwatch("run", "export", id, "--postmortem")).toMatchObject({ code: 0 });
   });
