@@ -1,13 +1,12 @@
 import { describe, expect, it } from "@jest/globals";
 import { clusterClientProblems } from "../../src/actions/checks/cluster-client-problems.ts";
 import { clusterClientRecovery } from "../../src/actions/checks/cluster-client-recovery.ts";
-import { fixTarget } from "../../src/actions/shared/clients/fix-target.ts";
 import { buildAuditView } from "../../src/diagnosis/views/audit-view.ts";
 import { readFixes } from "../../src/vocabulary/client-fixes.ts";
 import { quotesFor } from "../../src/runs/screen/own-quotes.ts";
 import { createTraffic, denied, failed, jwtLogin, read as readSecret } from "../diagnosis/audit/audit-traffic.ts";
 import { ask, policiesOf } from "../diagnosis/why/ask.ts";
-import { auditOf, changeOf, failureOf } from "../diagnosis/audit-samples.ts";
+import { auditOf, failureOf } from "../diagnosis/audit-samples.ts";
 
 const FAILURES = [
   { ids: ["login"], problem: "mount-degraded", mount: "auth/approle/", path: "auth/approle/login" },
@@ -45,27 +44,12 @@ it.each([
 
 it("returns a name only if runs may record log text, and Slack may show it", async () => {
   const settings = [{ logQuotes: () => [] }, { logQuotes: () => [], hidesLogs: true }, {}];
-  const results = await Promise.all(settings.map(async (each) => await read(clusterClientProblems, {}, {}, each)));
+  const failures = [{ ...FAILURES[0], fixes: [{ kind: "read", namespace: "", names: ["secret/shop/db"] }] }];
+  const results = await Promise.all(
+    settings.map(async (each) => await read(clusterClientProblems, {}, { failures }, each)),
+  );
 
   expect(results.map((result) => JSON.stringify(result).includes("shop"))).toEqual([true, false, false]);
-});
-
-it.each(["a b", "$(id)", "-force", "../sys", "a'b", "*", "a…", ""])("puts a placeholder for the name %j", (name) => {
-  const secret = failureOf({ change: changeOf({ path: `secret/data/${name}` }) });
-  const role = failureOf({ cause: "secret-id-expired", callers: [name] });
-
-  expect([secret, role].map((each) => fixTarget(each, true).target)).toEqual(["SECRET", "ROLE"]);
-});
-
-it.each([
-  ["config", "aws", "team/aws/config"],
-  ["config/rotate-root", "aws", ""],
-  ["keys/a/rotate", "transit", ""],
-  ["config", "kv", ""],
-])("offers to write %s of a mount %s again only if it holds settings", (path, mountType, target) => {
-  const change = changeOf({ namespace: "team/", mount: "team/aws/", mountType, path: `aws/${path}` });
-
-  expect(fixTarget(failureOf({ cause: "changed", change }), true).target).toBe(target);
 });
 
 it.each([

@@ -11,7 +11,6 @@ import { writeFixes } from "../../vocabulary/client-fixes.ts";
 import { defineCheck } from "../action.ts";
 import { diagnose } from "../shared/diagnosis.ts";
 import { asPrefix, OptionalMount } from "../shared/clients/find-mount.ts";
-import { fixTarget } from "../shared/clients/fix-target.ts";
 
 /**
  * The problems that clients meet even while the nodes are healthy. If several are open, the first in this list is
@@ -23,7 +22,7 @@ const CLIENT_PROBLEMS: readonly string[] = PROBLEMS.flatMap(({ name, traits }) =
   .toSorted((left, right) => left.rank - right.rank)
   .map(({ name }) => name);
 
-const NOT_AUDITED = { cause: "", locked_out: false, log_topics: [], target: "", fixes: "", has_log_names: false };
+const NOT_AUDITED = { cause: "", locked_out: false, log_topics: [], fixes: "", has_log_names: false };
 
 export const clusterClientProblems = defineCheck({
   name: "cluster.client-problems",
@@ -58,15 +57,12 @@ export const clusterClientProblems = defineCheck({
     log_topics: z
       .array(z.string())
       .describe("Digests of the failing callers. The run's screens quote the audit log on them."),
-    target: z
-      .string()
-      .describe("The secret, role or path to fix, or a placeholder; empty if there is none. Use it only in commands."),
     fixes: z
       .string()
       .describe("The commands that fix it, for `fixCommand`; empty if there is none, or the run may not record names."),
     has_commands: z.boolean().describe("Whether `sealwatch why` has a command for it."),
     is_problem: z.boolean().describe("Whether a problem is open. Only `client` finds a failure that is none."),
-    has_log_names: z.boolean().describe("Whether `target` or `fixes` is from the log."),
+    has_log_names: z.boolean().describe("Whether `fixes` has names from the log."),
   }),
   sentence: ({ says }) => says,
   policy: DIAGNOSIS_POLICY,
@@ -100,10 +96,9 @@ export const clusterClientProblems = defineCheck({
       return {
         ...common,
         ...describeFailure(failure, found, evaluation),
-        ...withFixes(failure, fixTarget(failure, mayName), mayName),
+        ...withFixes(failure, mayName),
       };
-    if (entry !== undefined)
-      return { ...common, ...describeEntry(entry), mount: wanted, ...withFixes(entry, NOT_AUDITED, mayName) };
+    if (entry !== undefined) return { ...common, ...describeEntry(entry), mount: wanted, ...withFixes(entry, mayName) };
     const first = evaluation.audit?.failures.length ? (asked ?? found[0]) : found[0];
     return { ...common, ...NOT_AUDITED, ...describeProblem(first, evaluation, { wanted, answer }) };
   },
@@ -132,18 +127,9 @@ async function chooseClient(evaluation: Evaluation, { client, wanted, asked, has
   return { answer, entry, failure: failure && entry && { ...failure, advice: entry.advice, fixes: entry.fixes } };
 }
 
-function withFixes(
-  { fixes }: Pick<WhyEntry, "fixes">,
-  { target, has_log_names }: ReturnType<typeof fixTarget>,
-  mayName: boolean,
-) {
+function withFixes({ fixes }: Pick<WhyEntry, "fixes">, mayName: boolean) {
   const has_commands = fixes.length > 0;
-  return {
-    target,
-    fixes: mayName ? writeFixes(fixes) : "",
-    has_commands,
-    has_log_names: has_log_names || (mayName && has_commands),
-  };
+  return { fixes: mayName ? writeFixes(fixes) : "", has_commands, has_log_names: mayName && has_commands };
 }
 
 function describeEntry({ advice, cause, ids }: WhyEntry) {

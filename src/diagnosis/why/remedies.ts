@@ -90,7 +90,7 @@ function adviceOnRequest({ cause, first, flow, past }: ExplainedFlow): string {
 }
 
 /** Below a mount, the paths that hold settings. A request to any other may issue, rotate or revoke something. */
-export const SETTINGS = /^(?:config|(?:config|roles?|users|groups|certs)\/(?!rotate)[^/]+|keys\/[^/]+\/config)$/u;
+const SETTINGS = /^(?:config|(?:config|roles?|users|groups|certs)\/(?!rotate)[^/]+|keys\/[^/]+\/config)$/u;
 
 function fixesOfCause(failing: ExplainedFlow): readonly ClientFix[] {
   const { cause, change, flow, others } = failing;

@@ -88,7 +88,10 @@ function checkAt(run: AnyRun, path: string): string | undefined {
   return "manual" in step ? step.watch?.check : undefined;
 }
 
-/** The callers, policies and paths that `cluster.client-problems` has put into commands. Alerts name the mount too. */
+/**
+ * The callers, policies and paths that `cluster.client-problems` has put into commands. Alerts name the mount too. Runs
+ * up to 1.3.0 also stored a `target`.
+ */
 function namesIn({ has_log_names: hasNames, target, fixes, mount }: Values): readonly string[] {
   if (hasNames !== true) return [];
   const names = stringsOf(fixes).flatMap((text) => readFixes(text).flatMap((fix) => fix.names));
