@@ -55,6 +55,8 @@ USER 1000:0
 # Serves for some seconds; `timeout` says 124 when that is what ended it.
 RUN echo '{ listen: "127.0.0.1:9410", store: { path: /tmp/warm.db }, clusters: [{ name: warm, nodes: [{ name: up, address: "http://127.0.0.1:1" }] }] }' > /tmp/warm.yaml && \
   { timeout 8 node dist/main.js serve --config /tmp/warm.yaml; test $? -eq 124; } && rm /tmp/warm.*
+# From here on, Node only reads that cache.
+ENV NODE_COMPILE_CACHE_READONLY=1
 # The configuration must say `listen: 0.0.0.0:9410`; the default listens inside the container only.
 EXPOSE 9410
 # Where the server answers the health check, whatever address, TLS and logins its own port has. Any user can write /dev/shm, also with a read-only root.

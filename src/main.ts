@@ -1,13 +1,15 @@
 #!/usr/bin/env node
 import { enableCompileCache } from "node:module";
-import { cacheFolder } from "./lib/package/files.ts";
+import { cacheFolder, isBuilt } from "./lib/package/files.ts";
 import { mapCrashes } from "./lib/package/map-crashes.ts";
 import { keepHeapSmall } from "./lib/package/small-heap.ts";
 
 // Set the V8 flags before enabling the compile cache, because cached code is valid only for the same flags.
-if (process.argv.includes("serve")) keepHeapSmall(`${process.execArgv.join(" ")} ${process.env["NODE_OPTIONS"] ?? ""}`);
-// Must come before the program is loaded, so that later starts compile nothing.
-enableCompileCache(cacheFolder);
+const isServer = process.argv.includes("serve");
+if (isServer) keepHeapSmall(`${process.execArgv.join(" ")} ${process.env["NODE_OPTIONS"] ?? ""}`);
+// Must come before the program is loaded, so that later starts compile nothing. An installed server enables the
+// cache only if it has a store, because the exporter alone writes no file.
+if (!isServer || !isBuilt) enableCompileCache(cacheFolder);
 mapCrashes();
 const { main } = await import("./index.ts");
 

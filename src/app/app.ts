@@ -1,12 +1,11 @@
 import { openWebAccess } from "../config/watch-web-config.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
-import { startSubsystems, startScheduler, followFeatures, rerenderAlerts } from "./start-subsystems.ts";
+import { startSubsystems, followConfig, rerenderAlerts } from "./start-subsystems.ts";
 import { announceConfigErrors } from "./announce-config.ts";
 import type { Core } from "./core.ts";
 import { createLazyRunService } from "./lazy-runs.ts";
 import type { ConfigSettings } from "./load-settings.ts";
-import { startLogs } from "./logs-subsystem.ts";
 import type { SubsystemStatus } from "./subsystems.ts";
 import { createReloadable } from "./reload.ts";
 import { endRevokedSessions } from "./sessions-subsystem.ts";
@@ -67,29 +66,31 @@ async function start({ settings, env, logger, flags }: AppOptions, cleanup: Clea
   const holder = holderName();
   const runs = createLazyRunService(monitoring, holder);
   const reload = async (): Promise<boolean> => {
-    const isGood = await reloadable.reload();
+    const isGood = await reloadable.reload({ withRunbooks: monitoring.mode.hasRuns });
     await applyConfig(monitoring);
-    startScheduler(context);
-    followFeatures(context);
-    startLogs(context);
+    followConfig(context);
     await endRevokedSessions(context);
     await announceConfigErrors(context);
     await rerenderAlerts({ alerts: store.store.alerts, slack: bot.slack, logger });
     return isGood;
   };
-  const context = { ...monitoring, runs, reload, slackRouter: createSlackRouter() };
+  const context = { ...monitoring, runs, holder, reload, slackRouter: createSlackRouter() };
   const { address, close } = await startServer(context, flags);
   cleanup.add(parts.stop);
   cleanup.add(close);
   cleanup.add(async () => await parts.stop("slack"));
-  startSubsystems({ ...context, holder, address });
+  startSubsystems({ ...context, address });
 
   const app: App = {
     address,
     parts: parts.status,
     ready: async () => {
       await parts.ready();
-      return { ...app, core: { store: store.store, runs: await runs.begin() }, slack: bot.slack };
+      return {
+        ...app,
+        core: { store: store.store, runs: await (monitoring.mode.hasRuns ? runs.begin() : runs.load()) },
+        slack: bot.slack,
+      };
     },
     reload,
     stop: cleanup.run,

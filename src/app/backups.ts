@@ -39,15 +39,18 @@ type WatchedDestination = {
   readonly clusterId: string | undefined;
   readonly backup: Backup;
   readonly drillEveryMs: number | undefined;
+  /** False without a store. A reload that opens one replaces the watch. */
+  readonly hasDrills: boolean;
 };
 
 export function createBackupWatches(
   clusters: readonly WithBackups[],
   environment: DestinationsEnvironment,
   logger: Logger = silentLogger,
-  drills?: Pick<DrillRecords, "get">,
+  drillRecords: () => Pick<DrillRecords, "get"> | undefined = () => undefined,
 ): BackupWatches {
   const watches = createLiveList(({ cluster, backup, drillEveryMs }: WatchedDestination) => {
+    const drills = drillRecords();
     const destination = openDestinationClient(backup, environmentOf(cluster, environment));
     return createBackupWatch({
       cluster,
@@ -74,6 +77,7 @@ export function createBackupWatches(
         clusterId,
         backup,
         drillEveryMs: backup === drilled ? everyMs : undefined,
+        hasDrills: drillRecords() !== undefined,
       }));
     });
     for (const watch of watches.follow(destinations).went) void watch.stop();

@@ -72,7 +72,7 @@ async function loadRuns({ config, env, logger, reloadable, ...context }: Monitor
       files: reloadable.runbooks,
       current: reloadable.config.current,
       logger,
-      observeRuns: context.runMetrics.observer,
+      observeRuns: (await context.runMetrics()).observer,
       watches: context.watches.all,
       holder,
     },

@@ -13,9 +13,6 @@ import type { Logger } from "../lib/logger.ts";
 import type { ExposedFamily } from "../lib/metrics/family.ts";
 import { packageRevision, packageVersion } from "../lib/package/files.ts";
 import type { BrokenRunbook, RunbookFiles } from "../runbook/broken-runbook.ts";
-import type { Runbooks } from "../runbook/catalog/load.ts";
-import { REFUSALS as RUN_REFUSALS } from "../runs/engine/commands.ts";
-import { createRunMetrics, type RunMetrics } from "../runs/metrics/run-metrics.ts";
 import type { ScheduleState } from "../runs/metrics/schedule-metrics.ts";
 import { createSlackMetrics, type SlackMetrics } from "../slack/metrics.ts";
 import { INTERACTIONS, REFUSALS as SLACK_REFUSALS } from "../slack/observer.ts";
@@ -114,6 +111,7 @@ export function selfGauges(
     readonly leftOut: () => readonly SkippedConfigPart[];
   },
   schedules: { readonly states: readonly ScheduleState[] } = { states: [] },
+  hasRuns: () => boolean = () => true,
 ): readonly (SelfGauge | SelfList)[] {
   return [
     {
@@ -125,7 +123,7 @@ export function selfGauges(
       ],
     },
     ...reloadGauges("config", reloadable.config),
-    ...reloadGauges("runbooks", reloadable.runbooks),
+    ...reloadGauges("runbooks", reloadable.runbooks).map((gauge) => ({ ...gauge, isPresent: hasRuns })),
     ...(reloadable.web === undefined ? [] : reloadGauges("web_config", reloadable.web)),
   ];
 }
@@ -148,26 +146,6 @@ function reloadGauges(what: "config" | "runbooks" | "web_config", part: ReloadSt
       read: () => part.status().succeededAt / 1000,
     },
   ];
-}
-
-type Current<T> = { readonly current: () => T };
-
-export function openRunMetrics(
-  { config, runbooks }: { readonly config: Current<Config>; readonly runbooks: Current<Runbooks> },
-  logger: Logger,
-): RunMetrics {
-  return createRunMetrics({
-    clusters: () => config.current().clusters.map(({ name }) => name),
-    drills: () =>
-      [...runbooks.current().values()].map(({ runbook: { id, drillEvery } }) => ({
-        runbook: id,
-        drillEveryMs: drillEvery,
-      })),
-    reasons: [...RUN_REFUSALS, "secret"],
-    clock: systemClock,
-    timers: systemTimers,
-    logger,
-  });
 }
 
 export function openSlackMetrics({ slack }: Pick<Config, "slack">, logger: Logger): SlackMetrics | undefined {

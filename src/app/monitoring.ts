@@ -1,9 +1,11 @@
+import { isExporterOnly } from "../config/exporter-only.ts";
 import type { Config } from "../config/schema.ts";
 import type { Collector } from "../exporter/collector.ts";
 import { createCallRecorder } from "../exporter/probe-history.ts";
 import { createCollectors } from "../exporter/registry.ts";
 import { createVitals, type Vitals } from "../exporter/vitals.ts";
 import type { RunningSubsystem } from "../features/feature.ts";
+import { cacheFirstSuccess } from "../lib/cache.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { RunMetrics } from "../runs/metrics/run-metrics.ts";
 import { scheduleFamilies, type ScheduleState } from "../runs/metrics/schedule-metrics.ts";
@@ -13,12 +15,14 @@ import type { SlackMetrics } from "../slack/metrics.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
 import { createBackupWatches, type BackupWatches } from "./backups.ts";
 import { loginDependencies, openClusters, type Clusters } from "./clusters.ts";
-import { createExporter, openRunMetrics, openSlackMetrics, selfGauges, type Exporter } from "./metrics.ts";
+import { createMemoryStore } from "./memory-store.ts";
+import { createExporter, openSlackMetrics, selfGauges, type Exporter } from "./metrics.ts";
 import { openDiagnosis, type Diagnoses, type DiagnosisOptions } from "./open-diagnosis.ts";
 import { createSubsystems, subsystemFamily, whyNoStore, type Subsystems } from "./subsystems.ts";
 import type { Reloadable } from "./reload.ts";
 import type { ServerLogs } from "./server-logs.ts";
 import { systemClock, systemTimers } from "./system.ts";
+import { usesStore } from "./uses-store.ts";
 
 /** Flags of `serve`; they take precedence over the configuration. */
 export type ServeFlags = {
@@ -44,13 +48,16 @@ type MonitoringOptions = {
 /** Everything that `/metrics` needs. The other subsystems build on it. */
 export type MonitoringContext = MonitoringOptions & {
   readonly parts: Subsystems;
+  /** Without `mode.hasStore`, it keeps its records in memory. */
   readonly store: DeferredStore;
+  /** Both are false for the exporter alone. A reload can turn them on, and only a restart turns them off. */
+  readonly mode: { hasStore: boolean; hasRuns: boolean };
   readonly clusters: Clusters;
   readonly watches: BackupWatches;
   readonly collectors: readonly Collector[];
   /** The one diagnosis that metrics, runs, Slack and the web pages share. */
   readonly diagnosis: Diagnoses;
-  readonly runMetrics: RunMetrics;
+  readonly runMetrics: () => Promise<RunMetrics>;
   readonly slackMetrics: SlackMetrics | undefined;
   /** `slack` is undefined until the bot has started. */
   readonly bot: { slack: SlackBot | undefined };
@@ -69,7 +76,8 @@ export type MonitoringContext = MonitoringOptions & {
 export function openMonitoring(options: MonitoringOptions): MonitoringContext {
   const { config, reloadable, env, logger, flags } = options;
   const parts = createSubsystems({ clock: systemClock, timers: systemTimers, logger });
-  const store = createDeferredStore(() => whyNoStore(parts.status()));
+  const mode = modeOf(reloadable);
+  const store = deferredStoreOf(mode, parts);
   const recorder = createCallRecorder(systemClock);
   const clusters = openClusters(config.clusters, {
     identityMemory: store.store.identities,
@@ -79,9 +87,7 @@ export function openMonitoring(options: MonitoringOptions): MonitoringContext {
     observe: recorder.observe,
     readIntervalMs: () => reloadable.config.current().exporter.readInterval,
   });
-  const drills = createDrillRecords(store.store.records);
-  const environment = { env, clusters: clusters.byName, records: store.store.records, storeOpened: store.opened };
-  const watches = createBackupWatches(config.clusters, environment, logger, drills);
+  const watches = watchesOf(options, { store, mode, clusters });
   const logs: MonitoringContext["logs"] = {};
   const diagnosis = diagnosisOf(options, store, { backups: watches.all, logs });
   // All collectors, because a reload may enable any of them.
@@ -98,7 +104,7 @@ export function openMonitoring(options: MonitoringOptions): MonitoringContext {
     },
     opened: diagnosis.features.flatMap((each) => each.collectors?.(clusters.all, watches.all) ?? []),
   });
-  const runMetrics = openRunMetrics(reloadable, logger);
+  const runMetrics = lazyRunMetrics(options);
   const slackMetrics = openSlackMetrics(config, logger);
   const bot: MonitoringContext["bot"] = { slack: undefined };
   const schedules: MonitoringContext["schedules"] = { states: [] };
@@ -111,9 +117,10 @@ export function openMonitoring(options: MonitoringOptions): MonitoringContext {
     clusters: () => clusters.all,
     collectors,
     recorder,
-    gauges: selfGauges(reloadable, schedules),
+    gauges: selfGauges(reloadable, schedules, () => mode.hasRuns),
     families: async () => {
-      const collected = await Promise.all([runMetrics.families(store.store), slackMetrics?.families(bot.slack) ?? []]);
+      const ofRuns = mode.hasRuns ? (await runMetrics()).families(store.store) : [];
+      const collected = await Promise.all([ofRuns, slackMetrics?.families(bot.slack) ?? []]);
       const ofFeatures = [...running.values()].flatMap(({ families }) => families());
       return [
         subsystemFamily(parts.status()),
@@ -125,7 +132,34 @@ export function openMonitoring(options: MonitoringOptions): MonitoringContext {
     logger,
   });
   const metrics = { runMetrics, slackMetrics, schedules, running, exporter, vitals };
-  return { ...options, ...metrics, parts, store, clusters, watches, collectors, diagnosis, bot, logs };
+  return { ...options, ...metrics, parts, store, mode, clusters, watches, collectors, diagnosis, bot, logs };
+}
+
+function modeOf({ config, leftOut }: Reloadable): MonitoringContext["mode"] {
+  const settings = { config: config.current(), leftOut: leftOut() };
+  return { hasStore: usesStore(settings), hasRuns: !isExporterOnly(settings.config, settings.leftOut) };
+}
+
+function lazyRunMetrics({ reloadable, logger }: MonitoringOptions): MonitoringContext["runMetrics"] {
+  return cacheFirstSuccess(async () => (await import("./open-run-metrics.ts")).openRunMetrics(reloadable, logger));
+}
+
+function deferredStoreOf(mode: MonitoringContext["mode"], parts: Subsystems): DeferredStore {
+  const memory = createMemoryStore();
+  return createDeferredStore(
+    () => whyNoStore(parts.status()),
+    () => (mode.hasStore ? undefined : memory),
+  );
+}
+
+function watchesOf(
+  { config, env, logger }: MonitoringOptions,
+  { store, mode, clusters }: Pick<MonitoringContext, "store" | "mode" | "clusters">,
+): BackupWatches {
+  const drills = createDrillRecords(store.store.records);
+  const storeOpened = mode.hasStore ? store.opened : Promise.resolve();
+  const environment = { env, clusters: clusters.byName, records: store.store.records, storeOpened };
+  return createBackupWatches(config.clusters, environment, logger, () => (mode.hasStore ? drills : undefined));
 }
 
 function diagnosisOf(
@@ -145,8 +179,11 @@ function diagnosisOf(
   });
 }
 
-/** Applies a reloaded configuration to the watches of backups, the clusters and the collectors. */
-export async function applyConfig({ reloadable, clusters, watches, exporter }: MonitoringContext): Promise<void> {
+/** Applies a reloaded configuration to the mode, the watches of backups, the clusters and the collectors. */
+export async function applyConfig({ reloadable, mode, clusters, watches, exporter }: MonitoringContext): Promise<void> {
+  const wanted = modeOf(reloadable);
+  mode.hasStore ||= wanted.hasStore;
+  mode.hasRuns ||= wanted.hasRuns;
   const { clusters: configured } = reloadable.config.current();
   watches.follow(configured);
   const following = clusters.follow(configured);

@@ -1,6 +1,7 @@
 import express, { type Request, type RequestHandler, type Router } from "express";
 import { registryFor } from "../actions/registry.ts";
 import { readFiringAlerts } from "../alerting/firing-alerts.ts";
+import { isExporterOnly } from "../config/exporter-only.ts";
 import { channelOf } from "../config/sections/slack.ts";
 import { buildStatusView } from "../diagnosis/views/status-view.ts";
 import { usedCollectors } from "../exporter/modules.ts";
@@ -30,6 +31,8 @@ type OpenWeb = { readonly router: Router; readonly hasRole: (request: Request, r
 /** The pages and, if people can sign in, the API and the features' routes. `address` is where the server listens. */
 export async function openWeb(context: WebContext, address: string): Promise<OpenWeb> {
   const { config, env, reloadable, store, runs, logger, parts, schedules } = context;
+  // The exporter alone loads the runbooks only for the pages, to which its alerts link.
+  if (!context.mode.hasRuns) await reloadable.runbooks.reload();
   const publicUrl = trimTrailingSlashes(config.externalUrl ?? address);
   const signIn = config.signIn && (await import("./open-sign-in.ts")).openSignIn(context, config.signIn, publicUrl);
   const sources = sourcesOf(context);
@@ -68,6 +71,7 @@ export async function openWeb(context: WebContext, address: string): Promise<Ope
       ...sources,
       exportRun,
       signIn,
+      isExporterOnly: () => isExporterOnly(reloadable.config.current(), reloadable.leftOut()),
       slackUrl,
       slackCommand: slack?.command,
       site,
@@ -112,12 +116,12 @@ async function openApi(
 }
 
 function sourcesOf(context: WebContext): Sources {
-  const { config, reloadable, clusters, diagnosis, store, runs, vitals } = context;
+  const { config, reloadable, clusters, diagnosis, store, runs, vitals, mode } = context;
   const poll = createPollCluster(diagnosis.forStatus, systemClock);
   return {
     runs: {
-      get: async (runId) => await (await runs.load()).get(runId),
-      list: async (filter) => await (await runs.load()).list(filter),
+      get: async (runId) => (mode.hasStore ? await (await runs.load()).get(runId) : undefined),
+      list: async (filter) => (mode.hasStore ? await (await runs.load()).list(filter) : []),
       summaries: store.store.runs.list,
     },
     catalog: reloadable.runbooks.current,

@@ -39,8 +39,11 @@ export type Reloadable = {
   readonly web: WatchedWebConfig | undefined;
   /** Parts of the configuration that are invalid and not in use. */
   readonly leftOut: () => readonly SkippedConfigPart[];
-  /** Reloads everything, logs what is wrong, and returns whether all was valid. */
-  readonly reload: () => Promise<boolean>;
+  /**
+   * Reloads everything, logs what is wrong, and returns whether all was valid. With `withRunbooks: false`, it reads the
+   * runbooks only if they have been loaded before.
+   */
+  readonly reload: (options?: { readonly withRunbooks: boolean }) => Promise<boolean>;
   /** The errors of the last reload, one per line. */
   readonly problems: () => readonly string[];
   readonly refused: () => RefusedReload | undefined;
@@ -75,14 +78,15 @@ export function createReloadable(
     runbooks,
     web,
     leftOut: () => leftOut,
-    reload: async () => {
+    reload: async ({ withRunbooks } = { withRunbooks: true }) => {
       const isGood = await reloadConfig(config, logger);
       // A corrected part that is not reloadable stays left out until a restart.
       if (isGood) leftOut = leftOut.filter(({ section }) => !RELOADABLE.includes(section));
       const ofAccess = config.accessLeftOut();
       if (ofAccess !== undefined) leftOut = [...leftOut.filter(({ section }) => section !== "access"), ...ofAccess];
       logLeftOut(ofAccess ?? [], logger);
-      const results = [isGood, await reloadRunbooks(runbooks, logger)];
+      const results = [isGood];
+      if (withRunbooks || runbooks.isLoaded()) results.push(await reloadRunbooks(runbooks, logger));
       // This logs its own result, because it also reloads by itself.
       if (web !== undefined) results.push((await web.reload()).ok);
       warnOfRestart(settings.config, config.current(), logger);

@@ -25,6 +25,8 @@ import type { MonitoringContext, ServeFlags } from "./monitoring.ts";
 
 export type ServerContext = MonitoringContext & {
   readonly runs: LazyRunService;
+  /** The name of this process in the store. */
+  readonly holder: string;
   readonly reload: () => Promise<boolean>;
   readonly slackRouter: SlackRouter;
 };

@@ -1,3 +1,4 @@
+import { needsStore } from "../config/exporter-only.ts";
 import type { Slack } from "../config/sections/slack.ts";
 import { DEFAULT_STORE_PATH, type StoreConfig } from "../config/sections/store.ts";
 import type { SecretSource } from "../config/sections/values.ts";
@@ -11,13 +12,11 @@ import { formatFinding } from "../lib/finding.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { AlertStore } from "../runs/runner/ports.ts";
-import { createFileWatch } from "../runs/store/sqlite/check-file.ts";
 import type { SlackBotConfig } from "../slack/bot.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
 import { announceConfigErrors } from "./announce-config.ts";
 import { historySubsystem } from "./history-subsystem.ts";
 import { startLogs } from "./logs-subsystem.ts";
-import { openStore } from "./open-store.ts";
 import type { Subsystem } from "./subsystems.ts";
 import { pruningSubsystem } from "./pruning-subsystem.ts";
 import { logRunbooks } from "./reload.ts";
@@ -26,34 +25,60 @@ import type { ServerContext } from "./start-server.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import { watchSubsystem } from "./watch-subsystem.ts";
 
-type SubsystemContext = ServerContext & {
-  /** The name of this process in the store. */
-  readonly holder: string;
-  readonly address: string;
-};
+type SubsystemContext = ServerContext & { readonly address: string };
 
 /** Starts everything that `/metrics` does not depend on, each subsystem independently. */
 export function startSubsystems(options: SubsystemContext): void {
-  const { parts, exporter, clusters, config, store, logger } = options;
-  parts.begin(storeSubsystem(options));
-  if (config.store.postgres === undefined) parts.begin(storeFileSubsystem(config.store));
+  const { parts, exporter, clusters, config } = options;
+  startStore(options);
   parts.begin({ name: "collectors", start: exporter.follow, stop: exporter.stop });
   parts.begin({ name: "discovery", start: clusters.discover });
-  parts.begin(runbooksSubsystem(options));
-  parts.begin(runsSubsystem(options));
+  startRuns(options);
   if (config.slack !== undefined) parts.begin(slackSubsystem(options));
   if (config.signIn !== undefined) parts.begin(sessionsSubsystem(options));
   parts.begin(watchSubsystem(options));
   parts.begin(historySubsystem(options));
+  followConfig(options);
+}
+
+/** Starts the subsystems that the configuration needs and that do not run yet, at the start or after a reload. */
+export function followConfig(context: ServerContext): void {
+  startStore(context);
+  startRuns(context);
+  startScheduler(context);
+  followFeatures(context);
+  startLogs(context);
+}
+
+function startStore(context: ServerContext): void {
+  const { parts, mode, reloadable, store, logger } = context;
+  if (!mode.hasStore || parts.status().some(({ name }) => name === "store")) return;
+  const config = reloadable.config.current();
+  if (!needsStore(config, reloadable.leftOut()))
+    logger.info("the store is used only because it exists; delete it to run without one", { path: config.store.path });
+  parts.begin(storeSubsystem(config.store, context));
+  if (config.store.postgres === undefined) parts.begin(storeFileSubsystem(config.store));
   const afterMs = config.store.pruneAfter;
   if (afterMs !== undefined) parts.begin(pruningSubsystem(store.store, { afterMs, clock: systemClock, logger }));
-  startScheduler(options);
-  followFeatures(options);
-  startLogs(options);
+}
+
+function startRuns(context: ServerContext): void {
+  const { parts, mode } = context;
+  if (!mode.hasRuns || parts.status().some(({ name }) => name === "runs")) return;
+  parts.begin(runbooksSubsystem(context));
+  parts.begin(runsSubsystem(context));
+}
+
+/** An open run needs a server even if nobody can start another, such as one that a terminal has left behind. */
+async function adoptOpenRuns(context: ServerContext, signal: AbortSignal): Promise<void> {
+  const { mode, store } = context;
+  if (mode.hasRuns || (await store.store.runs.list({ open: true, limit: 1 })).length === 0 || signal.aborted) return;
+  mode.hasRuns = true;
+  startRuns(context);
 }
 
 /** Starts the subsystem once the configuration has a schedule, at the start or after a reload. Each check starts what is due. */
-export function startScheduler(context: ServerContext): void {
+function startScheduler(context: ServerContext): void {
   const { parts, reloadable } = context;
   if (reloadable.config.current().schedule.length === 0 || parts.status().some(({ name }) => name === "schedule"))
     return;
@@ -63,7 +88,7 @@ export function startScheduler(context: ServerContext): void {
 }
 
 /** Starts each feature's subsystem once it is configured, and applies a reload to those that run. */
-export function followFeatures(context: ServerContext): void {
+function followFeatures(context: ServerContext): void {
   const { parts, reloadable, running } = context;
   for (const { follow } of running.values()) follow();
   for (const subsystem of FEATURES.flatMap((feature) => feature.subsystem ?? []))
@@ -92,13 +117,14 @@ function featureSubsystem({ name, open }: FeatureSubsystem, context: ServerConte
   };
 }
 
-function storeSubsystem({ config, env, logger, store, diagnosis, holder }: SubsystemContext): Subsystem {
+function storeSubsystem(config: StoreConfig, context: ServerContext): Subsystem {
+  const { env, logger, store, diagnosis, holder } = context;
   let close: (() => Promise<void> | void) | undefined;
   let clean: (() => Promise<void>) | undefined;
   return {
     name: "store",
     start: async () => {
-      const opened = await openStore(config.store, { env, logger });
+      const opened = await (await import("./open-store.ts")).openStore(config, { env, logger });
       close = opened.close;
       clean = (await import("./clean-store.ts")).createStoreCleaner(opened, systemClock, logger);
       await clean();
@@ -106,13 +132,15 @@ function storeSubsystem({ config, env, logger, store, diagnosis, holder }: Subsy
       await diagnosis.memory.recall();
     },
     // The check writes to the store, because only a write reveals a full disk or a read-only database.
-    check: async () => {
+    check: async (signal) => {
       await store.store.holders.beat(holder, systemClock.now());
       store.keepIdentities();
       await clean?.();
+      await adoptOpenRuns(context, signal);
     },
     stop: async () => {
       await diagnosis.memory.flush();
+      if (close !== undefined && !context.mode.hasRuns) await context.runs.stop();
       await close?.();
     },
   };
@@ -123,10 +151,14 @@ function storeSubsystem({ config, env, logger, store, diagnosis, holder }: Subsy
  * administrators.
  */
 function storeFileSubsystem({ path = DEFAULT_STORE_PATH }: StoreConfig): Subsystem {
-  return { name: "store-file", needs: "store", start: () => {}, check: createFileWatch(path, systemClock) };
+  let check: Subsystem["check"];
+  const start = async (): Promise<void> => {
+    check = (await import("../runs/store/sqlite/check-file.ts")).createFileWatch(path, systemClock);
+  };
+  return { name: "store-file", needs: "store", start, check: async (signal) => await check?.(signal) };
 }
 
-function runbooksSubsystem({ reloadable: { runbooks }, logger, store, bot }: SubsystemContext): Subsystem {
+function runbooksSubsystem({ reloadable: { runbooks }, logger, store, bot }: ServerContext): Subsystem {
   // This subsystem fails only if a folder is unreadable; a broken runbook affects only itself.
   const unreadableFolder = () => runbooks.broken().find(({ id }) => id === undefined);
   return {
@@ -149,7 +181,7 @@ function runbooksSubsystem({ reloadable: { runbooks }, logger, store, bot }: Sub
 }
 
 /** Without Slack this process cannot start runs, so the engine is loaded only when a terminal or replica opens one. */
-function runsSubsystem({ config, runs }: SubsystemContext): Subsystem {
+function runsSubsystem({ config, runs }: ServerContext): Subsystem {
   return {
     name: "runs",
     needs: "store",

@@ -12,7 +12,13 @@ const MISNAMED = ["nodejs_active_resources_total", "nodejs_active_handles_total"
 const SAMPLING_MS = 500;
 const SAMPLED_LAG = /^nodejs_eventloop_lag_(?:min|max|mean|p\d+)_seconds$/u;
 
-export type SelfGauge = { readonly name: `sealwatch_${string}`; readonly help: string; readonly read: () => number };
+export type SelfGauge = {
+  readonly name: `sealwatch_${string}`;
+  readonly help: string;
+  readonly read: () => number;
+  /** Default: always. */
+  readonly isPresent?: () => boolean;
+};
 
 /** A gauge with one sample of 1 for each item of the list, which is named in its only label. */
 export type SelfList = {
@@ -33,7 +39,11 @@ type SelfOptions = {
 /** The registry is created at the first scrape and lives as long as the process. */
 export function createSelfMetrics(options: SelfOptions): SelfMetrics {
   let opening: Promise<Registry> | undefined;
-  return { families: async () => (await readRegistry(await (opening ??= openRegistry(options)))).map(asLag) };
+  const isPresent = ({ name }: ExposedFamily): boolean =>
+    options.gauges?.some((gauge) => gauge.name === name && "read" in gauge && gauge.isPresent?.() === false) !== true;
+  return {
+    families: async () => (await readRegistry(await (opening ??= openRegistry(options)))).filter(isPresent).map(asLag),
+  };
 }
 
 /** Node reports the time between two samples, of which only the excess is lag. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
-import { answerCommands, type AnswerArguments } from "../../src/cli/answer-commands.ts";
+import { answerCommands, type AnswerArguments } from "../../src/cli/run/answers.ts";
+import { answerRequests } from "../../src/cli/run/answer-requests.ts";
 import type { RunCommand } from "../../src/runs/engine/commands.ts";
 import { viewRun, type RunChoice } from "../../src/runs/engine/view.ts";
 import { actor, play, start, T0, toGate, toManual, toRechecking } from "../runs/engine/run-specification.ts";
@@ -36,20 +37,20 @@ const cases: readonly { name: string; at: readonly RunCommand[]; given?: object;
   },
 ];
 
+const answers = answerCommands.map((command) => ({ ...command, request: answerRequests[command.name] }));
+
 describe("answerCommands", () => {
   it.each(cases)("$name makes $request", ({ name, at, given: more, request }) => {
     const { run } = play(at);
     if (run.status === "none") throw new Error("no run");
-    const answer = answerCommands.find((candidate) => candidate.name === name);
+    const answer = answers.find((candidate) => candidate.name === name);
     expect(answer?.request(run, bob, { ...given, ...more })).toMatchObject({ ...request, runId: "R1", by: bob });
   });
 
   it("sends no phrase when none was typed, so that the gate asks for it", () => {
     const { run } = play(toGate);
     if (run.status === "none") throw new Error("no run");
-    expect(answerCommands.find(({ name }) => name === "approve")?.request(run, bob, given)).not.toHaveProperty(
-      "phrase",
-    );
+    expect(answers.find(({ name }) => name === "approve")?.request(run, bob, given)).not.toHaveProperty("phrase");
   });
 
   it.each([
@@ -82,7 +83,7 @@ describe("answerCommands", () => {
     const { run } = play(toGate);
     if (run.status === "none") throw new Error("no run");
     const hash = run.gates[0]?.gate.planHash ?? "";
-    const answer = answerCommands.find(({ name }) => name === "approve");
+    const answer = answers.find(({ name }) => name === "approve");
     expect(answer?.request(run, bob, { ...given, plan: plan?.(hash) })).toMatchObject({ planHash: sent(hash) });
   });
 
@@ -99,7 +100,7 @@ describe("answerCommands", () => {
     ];
     const { run } = play(toGate);
     if (run.status === "none") throw new Error("no run");
-    const types = answerCommands.map(({ request }) => request(run, bob, given).type);
+    const types = answers.map(({ request }) => request(run, bob, given).type);
     expect(types).toEqual(expect.arrayContaining([...offered]));
     expect(offered).toEqual(expect.arrayContaining([...viewRun(run).choices]));
   });
@@ -107,7 +108,7 @@ describe("answerCommands", () => {
   it("asks for a reason wherever one is always recorded", () => {
     const { run } = play(toGate);
     if (run.status === "none") throw new Error("no run");
-    for (const { takes, request } of answerCommands) {
+    for (const { takes, request } of answers) {
       if (takes === "reason-if-unknown") continue;
       expect("reason" in request(run, bob, given)).toBe(takes === "reason");
     }

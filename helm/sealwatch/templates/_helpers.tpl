@@ -272,7 +272,8 @@ when the values no longer need it, because Helm deletes what an upgrade leaves o
 {{- with rest $folders }}{{ $_ := set $runbooks "directories" . }}{{ end -}}
 {{- end -}}
 {{- $own := dict "listen" "0.0.0.0:9410" "runbooks" $runbooks -}}
-{{- if not (include "sealwatch.sharedStore" .) -}}
+{{- $hasStore := or (include "sealwatch.usesClaim" .) (not (include "sealwatch.exporterOnly" .)) -}}
+{{- if and $hasStore (not (include "sealwatch.sharedStore" .)) -}}
 {{- $_ := set $own "store" (dict "path" "/var/lib/sealwatch/sealwatch.db") -}}
 {{- end -}}
 {{- if not (include "sealwatch.readsPodLogs" .) }}{{ $_ := set $own "serverLogs" (dict "pods" false) }}{{ end -}}

@@ -5,9 +5,9 @@ import { createLogger } from "../../app/logger.ts";
 import { openPeople } from "../../app/open-people.ts";
 import { probeStoreFile } from "../../app/open-store.ts";
 import { systemClock, systemTimers, terminalUser } from "../../app/system.ts";
+import { needsStore } from "../../config/exporter-only.ts";
 import { rereadConfig } from "../../config/reload.ts";
 import type { Config } from "../../config/schema.ts";
-import type { StoreConfig } from "../../config/sections/store.ts";
 import { buildStatusView, type ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import { createIncidents } from "../../incidents/read-incidents.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
@@ -109,7 +109,7 @@ export async function withCore(
   const { store } = settings.config;
   const isAbsent =
     catalog === undefined && store.postgres === undefined && (await probeStoreFile(store)).state === "new";
-  if (isAbsent) io.err(absentStore(store));
+  if (isAbsent) io.err(absentStore(settings));
   const core = await openCore({
     rereadConfig: createConfigReloader({ settings, env }),
     config: isAbsent ? { ...settings.config, store: { path: ":memory:" } } : settings.config,
@@ -126,7 +126,10 @@ export async function withCore(
   }
 }
 
-function absentStore({ path, isDefault = false }: StoreConfig): string {
+function absentStore({ config, leftOut }: ConfigSettings): string {
+  const { path, isDefault = false } = config.store;
+  if (!needsStore(config, leftOut))
+    return "sealwatch: the exporter alone keeps no store; to record incidents, set store.path in the configuration";
   const hint = isDefault ? "; without store.path, each user and each configuration file has a store of its own" : "";
   return `sealwatch: there is no store at ${path} yet${hint}`;
 }

@@ -2,6 +2,8 @@ import { loginDependencies, openClusters } from "../../app/clusters.ts";
 import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import type { Settings } from "../../app/load-settings.ts";
 import { probeStoreWrite } from "../../app/open-store.ts";
+import { usesStore } from "../../app/uses-store.ts";
+import { isExporterOnly } from "../../config/exporter-only.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import { createWorkloads } from "../../app/workloads.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
@@ -142,10 +144,11 @@ async function checkSealwatch(
   { config, leftOut = [], runbooks, broken }: Settings,
   env: Env,
 ): Promise<readonly ReportRow[]> {
+  const hasStore = usesStore({ config, leftOut });
   return [
-    toRow(null, "store", await checkStore(config.store, env)),
+    toRow(null, "store", hasStore ? await checkStore(config.store, env) : ok("none: sealwatch is only an exporter")),
     ...leftOut.flatMap(evaluateLeftOut).map((verdict) => toRow(null, "configuration", verdict)),
-    toRow(null, "runbooks", evaluateRunbooks([...runbooks.keys()])),
+    ...(isExporterOnly(config, leftOut) ? [] : [toRow(null, "runbooks", evaluateRunbooks([...runbooks.keys()]))]),
     ...broken.flatMap(evaluateBrokenRunbook).map((verdict) => toRow(null, "runbooks", verdict)),
     ...(await evaluateSchedules({ config, runbooks, broken })).map((verdict) => toRow(null, "schedule", verdict)),
   ];

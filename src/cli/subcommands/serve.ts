@@ -1,6 +1,8 @@
 import { once } from "node:events";
+import { enableCompileCache } from "node:module";
 import type { App } from "../../app/app.ts";
 import type { ServeFlags } from "../../app/monitoring.ts";
+import { cacheFolder } from "../../lib/package/files.ts";
 import { EXIT, type Io } from "../io.ts";
 import { withSettings, type Env } from "../settings.ts";
 
@@ -12,6 +14,7 @@ export async function serve(io: Io, file: string, env: Env, flags: ServeFlags = 
   let app: App | undefined;
   process.on("SIGHUP", () => void app?.reload());
   return await withSettings({ io, env }, file, async (settings) => {
+    if ((await import("../../app/uses-store.ts")).usesStore(settings)) enableCompileCache(cacheFolder);
     const [{ startApp }, { createLogger }] = await Promise.all([
       import("../../app/app.ts"),
       import("../../app/logger.ts"),

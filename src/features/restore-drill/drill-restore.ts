@@ -85,7 +85,9 @@ async function drill(
 /** Creates no store: the server would never read one that only this user has. A drill needs none. */
 async function openExistingStore(config: StoreConfig, env: Env): Promise<{ store?: Store; whyNot?: string }> {
   if (config.postgres === undefined && (await probeStoreFile(config)).state === "new")
-    return { whyNot: `there is no store at ${config.path}; run the drill with the server's configuration and user` };
+    return {
+      whyNot: `there is no store at ${config.path}; run the drill with the server's configuration and user, and set restoreDrill.every if the server is only an exporter`,
+    };
   return await openStore(config, { env, logger: createLogger("warn") }).then(
     (store) => ({ store }),
     (error: unknown) => ({ whyNot: toFailure(error).message }),

@@ -3,7 +3,7 @@ import type { ClusterIdentity, IdentityMemory } from "../../vault/cluster.ts";
 import type { AlertStore } from "../runner/ports.ts";
 import type { Store } from "./store.ts";
 
-/** A stand-in for the store that can be handed out before the store is open. */
+/** A store that can be handed out before the store is open. */
 export type DeferredStore = {
   /** Until the store is open, every call fails and says why. Only `identities` works before that. */
   readonly store: Omit<Store, "close">;
@@ -13,8 +13,16 @@ export type DeferredStore = {
   readonly keepIdentities: () => void;
 };
 
-/** `why` explains why the store is not open, as a clause for error messages. */
-export function createDeferredStore(why: () => string): DeferredStore {
+/** The parts of a store that a server without one still reads or writes. */
+export type StandIn = Pick<Store, "alerts" | "locks" | "messages" | "records" | "diagnoses" | "timedLock"> & {
+  readonly runs: Omit<Store["runs"], "watch">;
+};
+
+/**
+ * `why` explains why the store is not open, as a clause for error messages. `standIn` takes the calls for as long as it
+ * returns a value and the store is not open.
+ */
+export function createDeferredStore(why: () => string, standIn: () => StandIn | undefined): DeferredStore {
   const { promise: opening, resolve } = Promise.withResolvers<Store>();
   let opened: Store | undefined;
   const now = (): Store => {
@@ -22,23 +30,24 @@ export function createDeferredStore(why: () => string): DeferredStore {
     const message = `cannot read or write runs and alerts: ${why()}; sealwatch tries again by itself`;
     throw new FailureError({ reason: "unreachable", retryable: true, message });
   };
+  const current = (): StandIn => opened ?? standIn() ?? now();
   const { identities, keep } = createDeferredIdentities(() => opened?.identities);
   return {
     store: {
       runs: {
-        append: async (...given) => await now().runs.append(...given),
-        read: async (...given) => await now().runs.read(...given),
-        list: async (...given) => await now().runs.list(...given),
-        verify: async (...given) => await now().runs.verify(...given),
+        append: async (...given) => await current().runs.append(...given),
+        read: async (...given) => await current().runs.read(...given),
+        list: async (...given) => await current().runs.list(...given),
+        verify: async (...given) => await current().runs.verify(...given),
         watch: watchDeferred(opening, ({ runs }) => runs.watch),
       },
       locks: {
-        acquire: async (...given) => await now().locks.acquire(...given),
-        release: async (...given) => await now().locks.release(...given),
-        list: async () => await now().locks.list(),
+        acquire: async (...given) => await current().locks.acquire(...given),
+        release: async (...given) => await current().locks.release(...given),
+        list: async () => await current().locks.list(),
       },
-      alerts: deferredAlerts(now),
-      ...deferredTables(now),
+      alerts: deferredAlerts(current),
+      ...deferredTables(now, current),
       outbox: {
         note: async (...given) => await now().outbox.note(...given),
         due: async (...given) => await now().outbox.due(...given),
@@ -54,11 +63,11 @@ export function createDeferredStore(why: () => string): DeferredStore {
         leave: async (...given) => await now().holders.leave(...given),
       },
       identities,
-      diagnoses: deferredDiagnoses(now),
+      diagnoses: deferredDiagnoses(current),
       timedLock: {
-        acquire: async (...given) => await now().timedLock.acquire(...given),
-        renew: async (...given) => await now().timedLock.renew(...given),
-        release: async (...given) => await now().timedLock.release(...given),
+        acquire: async (...given) => await current().timedLock.acquire(...given),
+        renew: async (...given) => await current().timedLock.renew(...given),
+        release: async (...given) => await current().timedLock.release(...given),
       },
     },
     use: (store) => {
@@ -71,27 +80,27 @@ export function createDeferredStore(why: () => string): DeferredStore {
   };
 }
 
-function deferredAlerts(now: () => Store): AlertStore {
+function deferredAlerts(current: () => StandIn): AlertStore {
   return {
-    put: async (...given) => await now().alerts.put(...given),
-    get: async (...given) => await now().alerts.get(...given),
-    find: async (...given) => await now().alerts.find(...given),
-    list: async () => await now().alerts.list(),
-    firing: async () => await now().alerts.firing(),
+    put: async (...given) => await current().alerts.put(...given),
+    get: async (...given) => await current().alerts.get(...given),
+    find: async (...given) => await current().alerts.find(...given),
+    list: async () => await current().alerts.list(),
+    firing: async () => await current().alerts.firing(),
   };
 }
 
-function deferredTables(now: () => Store): Pick<Store, "messages" | "records" | "pruning"> {
+function deferredTables(now: () => Store, current: () => StandIn): Pick<Store, "messages" | "records" | "pruning"> {
   return {
     messages: {
-      get: async (...given) => await now().messages.get(...given),
-      put: async (...given) => await now().messages.put(...given),
-      list: async (...given) => await now().messages.list(...given),
+      get: async (...given) => await current().messages.get(...given),
+      put: async (...given) => await current().messages.put(...given),
+      list: async (...given) => await current().messages.list(...given),
     },
     records: {
-      get: async (...given) => await now().records.get(...given),
-      put: async (...given) => await now().records.put(...given),
-      list: async (...given) => await now().records.list(...given),
+      get: async (...given) => await current().records.get(...given),
+      put: async (...given) => await current().records.put(...given),
+      list: async (...given) => await current().records.list(...given),
     },
     pruning: {
       due: async (...given) => await now().pruning.due(...given),
@@ -101,10 +110,10 @@ function deferredTables(now: () => Store): Pick<Store, "messages" | "records" | 
   };
 }
 
-function deferredDiagnoses(now: () => Store): Store["diagnoses"] {
+function deferredDiagnoses(current: () => StandIn): Store["diagnoses"] {
   return {
-    list: async () => await now().diagnoses.list(),
-    save: async (...given) => await now().diagnoses.save(...given),
+    list: async () => await current().diagnoses.list(),
+    save: async (...given) => await current().diagnoses.save(...given),
   };
 }
 

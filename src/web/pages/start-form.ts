@@ -15,6 +15,8 @@ export type Start = {
   /** Undefined if the visitor is not signed in. */
   readonly actor: Actor | undefined;
   readonly signInUrl: string | undefined;
+  /** Nobody can start a run, so the page offers no way to start one. */
+  readonly isExporterOnly?: boolean | undefined;
   readonly slackCommand?: string | undefined;
   readonly slackUrl: string | undefined;
   /** The run that already does this work, and whether the person was about to start a drill. */
@@ -28,6 +30,7 @@ export type Start = {
 export const INPUT_FIELD = "input.";
 
 export function startSection(start: Start): Html {
+  if (start.isExporterOnly === true) return html``;
   const {
     entry: { runbook },
     prepared,

@@ -64,8 +64,7 @@ async function sendRunbook(
     clusters: known,
     actor: visitor.person?.actor,
     signInUrl: signInUrl(response),
-    slackCommand: web.slackCommand,
-    slackUrl: web.slackUrl?.(prepared.cluster?.name),
+    ...waysToStart(web, prepared.cluster?.name),
     refusal,
     drill,
     open: visitor.mayRead ? await findOpen(web, work) : undefined,
@@ -77,6 +76,10 @@ async function sendRunbook(
   const isBrowsed = Object.keys(given).length === 0;
   const content = { start, flow, procedure, isBrowsed, hasSignIn: visitor.signIn !== undefined, clusters, open, past };
   sendPage(response, runbookPage(content, { now: web.clock.now(), mayRead: visitor.mayRead }));
+}
+
+function waysToStart({ isExporterOnly, slackCommand, slackUrl }: Web, cluster: string | undefined) {
+  return { isExporterOnly: isExporterOnly?.(), slackCommand, slackUrl: slackUrl?.(cluster) };
 }
 
 export function showRunbookSteps(web: Web): RequestHandler<Params> {

@@ -25,6 +25,8 @@ export type WebOptions = Sources & {
   readonly exportRun: ExportRun;
   /** Without it, the pages are read-only. */
   readonly signIn?: SignIn | undefined;
+  /** Whether nobody can start a run; default: somebody can. */
+  readonly isExporterOnly?: () => boolean;
   readonly slackCommand?: string | undefined;
   /** Where a cluster's cards are in Slack; missing without Slack. */
   readonly slackUrl?: ((cluster: string | undefined) => string) | undefined;
