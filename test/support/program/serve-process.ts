@@ -21,14 +21,16 @@ export type ServedProcess = AsyncDisposable & {
   readonly until: (path: string, text: string) => Promise<string>;
 };
 
+type ServeOptions = { readonly whole?: boolean; readonly program?: string; readonly flags?: readonly string[] };
+
 /** Starts `sealwatch serve`, and waits for every subsystem; with `whole: false`, only until it listens. */
 export async function serveProcess(
   configFile: string,
   env: Readonly<Record<string, string>>,
-  { whole = true, program = MAIN }: { readonly whole?: boolean; readonly program?: string } = {},
+  { whole = true, program = MAIN, flags = [] }: ServeOptions = {},
 ): Promise<ServedProcess> {
   await using stack = new AsyncDisposableStack();
-  const child = stack.use(startNode([resolve(packageRoot, program), "serve", "--config", configFile], env));
+  const child = stack.use(startNode([resolve(packageRoot, program), "serve", "--config", configFile, ...flags], env));
   const { pid, output } = child;
   const exited = new AbortController();
   void child.ended.then((code) => exited.abort(new Error(`sealwatch serve exited with ${code}: ${output()}`)));

@@ -32,14 +32,21 @@ export type Pod = AsyncDisposable & {
   readonly probe: () => Promise<readonly (number | string)[]>;
   /** Brings the mounted ConfigMaps and Secrets up to date. */
   readonly sync: () => Promise<void>;
+  readonly configFile: string;
   readonly output: () => string;
 };
 
 /**
  * Does a kubelet's work for the pod of a Deployment, without a container: the volumes lie below a temporary directory and the ports are free ones of
- * 127.0.0.1, so these paths and ports are replaced wherever the pod names them. Everything else is as the API server stored it.
+ * 127.0.0.1, so these paths and ports are replaced wherever the pod names them. Everything else is as the API server stored it,
+ * but for what `adaptConfig` changes in the configuration file.
  */
-export async function startPod(api: KubernetesApi, namespace: string, deployment: string): Promise<Pod> {
+export async function startPod(
+  api: KubernetesApi,
+  namespace: string,
+  deployment: string,
+  adaptConfig = (text: string): string => text,
+): Promise<Pod> {
   await using stack = new AsyncDisposableStack();
   const { path: root } = stack.use(await temporaryDirectory());
   const stored = await api.admin("GET", `/apis/apps/v1/namespaces/${namespace}/deployments/${deployment}`);
@@ -59,14 +66,17 @@ export async function startPod(api: KubernetesApi, namespace: string, deployment
     version++;
     for (const { name, mountPath } of container.volumeMounts) {
       const files = await filesOf(api, namespace, volumes.find((volume) => volume.name === name) ?? { name });
-      const localized = Object.entries(files).map(([key, text]) => [key, localize(text)] as const);
+      const localized = Object.entries(files).map(
+        ([key, text]) => [key, localize(key === "config.yaml" ? adaptConfig(text) : text)] as const,
+      );
       await mount(join(root, mountPath), localized, version);
     }
   };
   await sync();
 
   const env = Object.fromEntries(container.env.map(({ name, value }) => [name, localize(value)]));
-  const served = stack.use(await serveProcess(localize(container.args.at(-1) ?? ""), env, { whole: false }));
+  const [configFile = "", ...flags] = container.args.slice(container.args.indexOf("--config") + 1).map(localize);
+  const served = stack.use(await serveProcess(configFile, env, { whole: false, flags }));
   // A kubelet verifies no certificate and shows none.
   const dispatcher = new Agent({ connect: { rejectUnauthorized: false }, pipelining: 0 });
   stack.defer(async () => await dispatcher.destroy());
@@ -81,6 +91,7 @@ export async function startPod(api: KubernetesApi, namespace: string, deployment
     probe: async () =>
       await Promise.all([container.startupProbe, container.livenessProbe, container.readinessProbe].map(runProbe)),
     sync,
+    configFile,
     output: served.output,
     [Symbol.asyncDispose]: async () => await owned.disposeAsync(),
   };
