@@ -102,6 +102,11 @@ describeOnBoth(NEEDS, "the README's ten lines of values", (product) => {
     expect(out).toMatch(/ok +permissions/u);
 
     const active = await cluster.activeNode();
+    const login = { role: "sealwatch", jwt: await readFile(jwtFile, "utf8") };
+    const { body } = await cluster.call(active, "POST", "auth/kubernetes/login", login, "");
+    const token = (body as { auth: { client_token: string } }).auth.client_token;
+    expect((await cluster.call(active, "PUT", "sys/step-down", undefined, token)).statusCode).toBe(403);
+
     await cluster.call(active, "PUT", "sys/seal");
     await see(`ALERTS{alertname="VaultNodeSealed", vault_node="${active.name}"}`);
   }, 300_000);
