@@ -27,7 +27,7 @@ it("finds every step and button that a test names, in any tier", () => {
   expect(failures).toEqual([]);
 });
 
-it.each([[["vault-2"]], [["vault-1", "vault-2"]], [["`vault-1`", "`vault-2`"]]])(
+it.each([[["vault-2"]], [["127.0.0.1:8200", "127.0.0.1:8210"]], [["`vault-1`", "`vault-2`"]]])(
   "matches the title of every recovery step about %j",
   (nodes) => {
     const steps = STEP_KINDS.flatMap((kind) => [{ kind }, ...SUBJECTS.map((subject) => ({ kind, subject }))]);
@@ -42,5 +42,6 @@ it("tells recovery steps apart by their kind and their nodes", () => {
   const title = titleOf({ kind: "start", nodes: ["vault-2"] }, "prod");
 
   expect(title).not.toMatch(recoveryTitle("unseal"));
+  expect(title.replace("vault-2", "the runbook")).not.toMatch(recoveryTitle("start"));
   expect(title).not.toMatch(recoveryTitle("start", { nodes: ["vault-1"] }));
 });

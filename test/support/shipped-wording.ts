@@ -11,7 +11,9 @@ import { allSteps } from "../../src/runbook/steps.ts";
 import { readShipped } from "./shipped-runbook.ts";
 
 const PLACEHOLDER = /\$\{[^}]*\}/u;
-const ANY_NODES = String.raw`\W{0,2}\w+-\d+(?:\W+\w+-\d+)*\W{0,2}`;
+
+/** Nodes are called like `vault-2`, or by their address. The digit tells them from ordinary words. */
+const ANY_NODES = String.raw`[^\s,\d]*\d[^\s,]*(?:,\s+[^\s,]+)*`;
 
 /** Matches a step's title, with any values for its placeholders. A part is named like `unseal.part`. */
 export function shippedTitle(runbook: string, step: string): RegExp {
