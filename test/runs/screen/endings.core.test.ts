@@ -111,9 +111,12 @@ describe("a recovery with peers.json", () => {
         { when: "fix.peers", after: "1m", do: [{ recover: "vault-0" }, { unseal: "vault-0" }] },
       ],
       people: [
+        { at: "fix.start_node", answer: "gone" },
         { at: "fix.way", answer: "yes" },
         { at: "fix.bring_back", skip: "the disks are lost" },
+        { at: "fix.copies", confirm: true },
         { at: "fix.stop", answer: "continue", refused: "phrase" },
+        { at: "fix.stop", answer: "prod" },
         { at: "fix.replace", answer: "finish" },
         { at: "fix.saved_by_hand", confirm: true },
       ],
