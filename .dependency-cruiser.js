@@ -61,7 +61,6 @@ export const parts = {
   runbook: pure(["lib/document", "runbook/expression"], ["re2js", "zod"]),
   "runbook/expression": pure([], ["@marcbachmann/cel-js", "zod"]),
   "runbook/catalog": edge(["lib/document", "lib/files", "lib/package", "runbook"]),
-  "runbook/upgrade": pure(["lib/document", "runbook", "runbook/expression"], ["@marcbachmann/cel-js", "yaml"]),
   "people/access": pure([], ["zod"]),
   "people/identity": edge(["lib/files", "lib/wire", "people/access"], ["jose", "oauth4webapi", "zod"]),
   "people/lookup": pure(["people/access", "people/identity"]),
