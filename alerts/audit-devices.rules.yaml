@@ -3,13 +3,20 @@
 groups:
   - name: sealwatch-audit-devices
     rules:
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: auditDevices }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="auditDevices"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="auditDevices"}[1h]))
+          or 2 * group by (vault_cluster) (last_over_time(sealwatch_audit_devices[15m]))
+
       - alert: VaultAuditDevicesTooFew
         # A request needs one device that writes, so a second one saves the cluster from a full disk. It does not save
         # it from a device that blocks, which is why the advice names the kind. The wait leaves time to replace a
         # device, and `last_over_time` keeps the alert through an election.
         expr: |
           max by (vault_cluster) (last_over_time(sealwatch_audit_devices[15m]))
-            < 2 # threshold auditDevices: Audit devices that a cluster should have.
+            < on (vault_cluster) cluster:sealwatch_threshold:last{name="auditDevices"}
         for: 1h
         labels:
           severity: warning

@@ -6,11 +6,18 @@
 groups:
   - name: sealwatch-audit-log
     rules:
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: auditEventMinutes }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="auditEventMinutes"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="auditEventMinutes"}[1h]))
+          or 15 * group by (vault_cluster) (last_over_time(sealwatch_audit_log_event_timestamp_seconds[15m]))
+
       - record: cluster_event:sealwatch_audit_log_event_age_seconds:recent
         # The age of the last event of each kind, for as long as it alerts.
         expr: |
           time() - max by (vault_cluster, event) (max_over_time(sealwatch_audit_log_event_timestamp_seconds[15m]) > 0)
-            < 60 * 15 # threshold auditEventMinutes: How long an event of the audit log alerts.
+            < on (vault_cluster) group_left () 60 * cluster:sealwatch_threshold:last{name="auditEventMinutes"}
 
       - alert: VaultRootTokenUsed
         expr: |
@@ -115,10 +122,17 @@ groups:
             `sealwatch changes {{ $labels.vault_cluster }}` names the caller.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultUnusualReads"
 
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: denials }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="denials"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="denials"}[1h]))
+          or 100 * group by (vault_cluster) (last_over_time(sealwatch_audit_log_recent_denials[1m]))
+
       - alert: VaultDenialsBurst
         expr: |
           max by (vault_cluster) (max_over_time(sealwatch_audit_log_recent_denials[1m]))
-            > 100 # threshold denials: Denied requests in five minutes.
+            > on (vault_cluster) cluster:sealwatch_threshold:last{name="denials"}
         for: 0m
         labels:
           severity: warning
@@ -129,6 +143,20 @@ groups:
             An application may have lost its token or a right, or somebody is searching.
             `sealwatch changes {{ $labels.vault_cluster }}` names the caller.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/diagnose?cluster={{ $labels.vault_cluster }}&alert=VaultDenialsBurst"
+
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: auditLogLagSeconds }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="auditLogLagSeconds"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="auditLogLagSeconds"}[1h]))
+          or 60 * group by (vault_cluster) (sealwatch_audit_log_lag_seconds)
+
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: auditLogDropped }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="auditLogDropped"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="auditLogDropped"}[1h]))
+          or 10 * group by (vault_cluster) (last_over_time(sealwatch_audit_log_dropped_records_total[15m]))
 
       - alert: SealwatchAuditLogIncomplete
         # One replica that reads a log is enough, but a pushed record that one drops reaches no other. A node or a
@@ -141,9 +169,9 @@ groups:
             or max by (vault_cluster) (sealwatch_audit_log_current) == 0
               and max by (vault_cluster) (sealwatch_cluster_active_nodes) > 0
             or min by (vault_cluster, vault_node) (sealwatch_audit_log_lag_seconds)
-              > 60 # threshold auditLogLagSeconds: How far sealwatch may be behind an audit log.
+              > on (vault_cluster) group_left () cluster:sealwatch_threshold:last{name="auditLogLagSeconds"}
             or increase(sealwatch_audit_log_dropped_records_total[15m])
-              > 10 # threshold auditLogDropped: Dropped audit records of one node in 15 minutes.
+              > on (vault_cluster) group_left () cluster:sealwatch_threshold:last{name="auditLogDropped"}
           )
         for: 5m
         labels:

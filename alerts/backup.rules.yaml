@@ -54,6 +54,13 @@ groups:
           description: If the cluster loses its storage now, there is nothing to restore.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/stale-backup?cluster={{ $labels.vault_cluster }}&destination={{ $labels.destination | urlquery }}"
 
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: backupShrinkPercent }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="backupShrinkPercent"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="backupShrinkPercent"}[1h]))
+          or 50 * group by (vault_cluster) (sealwatch_backup_last_object_size_bytes)
+
       - alert: VaultBackupShrunk
         # The loss as a share of the backup before, which is the newest size minus the change. Leases and tokens that
         # expire make a snapshot smaller every day, so only a large loss counts. The wait outlasts a file being written.
@@ -61,7 +68,7 @@ groups:
           max by (vault_cluster, destination) (
             100 * sealwatch_backup_last_object_size_change_bytes
               / (sealwatch_backup_last_object_size_change_bytes - sealwatch_backup_last_object_size_bytes)
-          ) > 50 # threshold backupShrinkPercent: How much smaller a backup may be than the one before it.
+          ) > on (vault_cluster) group_left () cluster:sealwatch_threshold:last{name="backupShrinkPercent"}
         for: 15m
         labels:
           severity: warning
@@ -88,6 +95,13 @@ groups:
           description: It may not be an intact snapshot. `sealwatch doctor` says why it was not verified.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/restore-drill?cluster={{ $labels.vault_cluster }}&destination={{ $labels.destination | urlquery }}"
 
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: backupCopyIntervals }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="backupCopyIntervals"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="backupCopyIntervals"}[1h]))
+          or 1.25 * group by (vault_cluster) (sealwatch_backup_interval_seconds)
+
       - alert: VaultBackupCopyBehind
         # Its backup is overdue while another destination has a much newer one: snapshots are made, and do not arrive
         # here. Both are measured in its own interval, so a weekly copy of hourly backups is not behind, and neither
@@ -101,7 +115,7 @@ groups:
           and
           cluster_destination:sealwatch_backup_age_seconds:min
             / max by (vault_cluster, destination) (sealwatch_backup_interval_seconds)
-            > 1.25 # threshold backupCopyIntervals: Age of a copy, in its intervals, from which it is behind.
+            > on (vault_cluster) group_left () cluster:sealwatch_threshold:last{name="backupCopyIntervals"}
         for: 15m
         labels:
           severity: warning

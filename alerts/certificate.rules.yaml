@@ -17,12 +17,19 @@ groups:
               - last_over_time(sealwatch_node_certificate_not_before_timestamp_seconds[15m])
           )
 
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: certificateWarningDays }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="certificateWarningDays"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="certificateWarningDays"}[1h]))
+          or 7 * group by (vault_cluster) (cluster_node:sealwatch_node_certificate_left_seconds:max)
+
       - alert: VaultCertificateEndsInDays
         # A third of the time of VaultCertificateEndsSoon, and a third of its part of the life.
         expr: |
           cluster_node:sealwatch_node_certificate_left_seconds:max
             < cluster_node:sealwatch_node_certificate_lifetime_seconds:min / 9
-            < 86400 * 7 # threshold certificateWarningDays: Days left of a certificate; at most a ninth of its life.
+            < on (vault_cluster) group_left () 86400 * cluster:sealwatch_threshold:last{name="certificateWarningDays"}
         for: 15m
         labels:
           severity: warning
@@ -34,12 +41,19 @@ groups:
           description: Once it or a CA in its chain expires, clients cannot connect to the node.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/certificate-expiry?cluster={{ $labels.vault_cluster }}"
 
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: certificateCriticalDays }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="certificateCriticalDays"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="certificateCriticalDays"}[1h]))
+          or 1 * group by (vault_cluster) (cluster_node:sealwatch_node_certificate_left_seconds:max)
+
       - alert: VaultCertificateEndsInHours
         # A certificate of one day pages in its last hour. That is after Vault Agent, the latest of the usual renewers.
         expr: |
           cluster_node:sealwatch_node_certificate_left_seconds:max
             < cluster_node:sealwatch_node_certificate_lifetime_seconds:min / 24
-            < 86400 * 1 # threshold certificateCriticalDays: Days left of a certificate; at most a 24th of its life.
+            < on (vault_cluster) group_left () 86400 * cluster:sealwatch_threshold:last{name="certificateCriticalDays"}
         for: 5m
         labels:
           severity: critical

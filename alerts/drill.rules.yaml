@@ -3,6 +3,13 @@
 groups:
   - name: sealwatch-drill
     rules:
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: drillIntervals }
+        expr: |
+          max(sealwatch_threshold{name="drillIntervals"})
+          or max(last_over_time(sealwatch_threshold{name="drillIntervals"}[1h]))
+          or 1 * group(last_over_time(sealwatch_runbook_drill_interval_seconds[15m]))
+
       - alert: SealwatchDrillOverdue
         # The first drill of a runbook starts its clock. One that was never practised has the time 0 and does not alert,
         # or a new installation would begin with an alert for each. `last_over_time` keeps the alert through a restart.
@@ -12,7 +19,7 @@ groups:
             label_replace(
               time() - (max by (runbook) (last_over_time(sealwatch_runbook_last_drill_timestamp_seconds[15m])) != 0)
                 > max by (runbook) (last_over_time(sealwatch_runbook_drill_interval_seconds[15m]))
-                  * 1 # threshold drillIntervals: Time since a runbook's last drill, in multiples of its drillEvery.
+                  * scalar(cluster:sealwatch_threshold:last{name="drillIntervals"})
               , "runbook_id", "$1", "runbook", "(.+)"
             )
           )

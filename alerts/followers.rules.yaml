@@ -2,6 +2,13 @@
 groups:
   - name: sealwatch-followers
     rules:
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: followerLagEntries }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="followerLagEntries"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="followerLagEntries"}[1h]))
+          or 1000 * group by (vault_cluster) (sealwatch_raft_peer_index_lag)
+
       - alert: VaultFollowerLagging
         # 1000 is autopilot's max_trailing_logs. The lag alone proves nothing: autopilot knows a follower's index from
         # up to 5 s ago, so above 200 writes a second all seem to lag. sealwatch_raft_peer_healthy corrects that by the
@@ -10,7 +17,7 @@ groups:
         # only once its alert fires, because the index of a follower on a slow disk stands still between two batches.
         expr: |
           min by (vault_cluster, vault_node) (sealwatch_raft_peer_index_lag{vault_node!=""})
-            > 1000 # threshold followerLagEntries: Entries of raft's log that a follower is behind the leader.
+            > on (vault_cluster) group_left () cluster:sealwatch_threshold:last{name="followerLagEntries"}
             and max by (vault_cluster, vault_node) (sealwatch_raft_peer_healthy) == 0
             and min by (vault_cluster, vault_node) (sealwatch_raft_peer_last_contact_seconds) < 30
             unless on (vault_cluster, vault_node)

@@ -3,13 +3,20 @@
 groups:
   - name: sealwatch-host
     rules:
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: memoryUsedPercent }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="memoryUsedPercent"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="memoryUsedPercent"}[1h]))
+          or 90 * group by (vault_cluster) (sealwatch_host_memory_bytes)
+
       - alert: VaultMemoryLow
         # Often published: Vault's heap above 80 % of the memory. This takes what the whole machine has left, without
         # caches, so its limit is higher. It cannot see a container's limit.
         expr: |
           max by (vault_cluster, vault_node) (
             100 - 100 * sealwatch_host_memory_available_bytes / sealwatch_host_memory_bytes
-          ) > 90 # threshold memoryUsedPercent: Share of a machine's memory that is not available.
+          ) > on (vault_cluster) group_left () cluster:sealwatch_threshold:last{name="memoryUsedPercent"}
         for: 15m
         labels:
           severity: warning
@@ -29,12 +36,19 @@ groups:
             100 * sealwatch_host_disk_used_bytes / (sealwatch_host_disk_used_bytes + sealwatch_host_disk_available_bytes)
           )
 
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: diskLowPercent }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="diskLowPercent"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="diskLowPercent"}[1h]))
+          or 85 * group by (vault_cluster) (cluster_node_mountpoint:sealwatch_host_disk_used:percent)
+
       - alert: VaultDiskLow
         # 85 % is the often published limit. Vault does not say which file system holds its data or its audit log, so
         # each one counts.
         expr: |
           cluster_node_mountpoint:sealwatch_host_disk_used:percent
-            > 85 # threshold diskLowPercent: Share of a file system that is used, for a ticket.
+            > on (vault_cluster) group_left () cluster:sealwatch_threshold:last{name="diskLowPercent"}
         for: 30m
         labels:
           severity: warning
@@ -48,15 +62,29 @@ groups:
           runbook_url: >-
             {{ $externalLabels.sealwatch_url }}/runbooks/disk-full?cluster={{ $labels.vault_cluster }}&node={{ $labels.vault_node | urlquery }}&mountpoint={{ $labels.mountpoint | urlquery }}
 
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: diskFullPercent }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="diskFullPercent"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="diskFullPercent"}[1h]))
+          or 95 * group by (vault_cluster) (cluster_node_mountpoint:sealwatch_host_disk_used:percent)
+
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: diskFullFreeGibibytes }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="diskFullFreeGibibytes"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="diskFullFreeGibibytes"}[1h]))
+          or 10 * group by (vault_cluster) (cluster_node_mountpoint:sealwatch_host_disk_used:percent)
+
       - alert: VaultDiskFull
         # A large volume at 95 % can wait until morning, so the page also needs little room in bytes. The second part: a
         # node with a full disk soon stops answering or leading, and that must not read as "repaired". The alert then
         # stays for an hour.
         expr: |
           cluster_node_mountpoint:sealwatch_host_disk_used:percent
-            > 95 # threshold diskFullPercent: Share of a file system that is used, for a page.
+            > on (vault_cluster) group_left () cluster:sealwatch_threshold:last{name="diskFullPercent"}
             and on (vault_cluster, vault_node, mountpoint) sealwatch_host_disk_available_bytes
-              < 2 ^ 30 * 10 # threshold diskFullFreeGibibytes: With more room than this, a file system does not page.
+              < on (vault_cluster) group_left () 2 ^ 30 * cluster:sealwatch_threshold:last{name="diskFullFreeGibibytes"}
           or
           max by (vault_cluster, vault_node, mountpoint) (last_over_time(cluster_node_mountpoint:sealwatch_host_disk_used:percent[1h]))
             and on (vault_cluster, vault_node, mountpoint) ALERTS{alertname="VaultDiskFull", alertstate="firing"}

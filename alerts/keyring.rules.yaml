@@ -3,12 +3,19 @@
 groups:
   - name: sealwatch-keyring
     rules:
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: keyringAgeDays }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="keyringAgeDays"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="keyringAgeDays"}[1h]))
+          or 365 * group by (vault_cluster) (last_over_time(sealwatch_keyring_install_timestamp_seconds[15m]))
+
       - alert: VaultKeyringOld
         # The server rotates by itself only after billions of encryptions, which a quiet cluster never reaches. A year
         # is the usual limit of audits. `last_over_time` keeps the alert through an election.
         expr: |
           time() - max by (vault_cluster) (last_over_time(sealwatch_keyring_install_timestamp_seconds[15m]))
-            > 86400 * 365 # threshold keyringAgeDays: Age of the key that encrypts storage.
+            > on (vault_cluster) 86400 * cluster:sealwatch_threshold:last{name="keyringAgeDays"}
         for: 1h
         labels:
           severity: warning

@@ -67,13 +67,20 @@ groups:
           description: Without an active node, all requests fail. `sealwatch status` shows the cause and the next step.
           runbook_url: "{{ $externalLabels.sealwatch_url }}/runbooks/no-leader?cluster={{ $labels.vault_cluster }}"
 
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: leaderChanges }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="leaderChanges"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="leaderChanges"}[1h]))
+          or 5 * group by (vault_cluster) (last_over_time(sealwatch_cluster_leader_changes_total[20m]))
+
       - alert: VaultLeaderFlapping
         # More than five in an hour is often published, and a rolling upgrade of five nodes makes five at most.
         # round: increase() extrapolates, and would make 5.04 of five. The second part resolves the alert once the leader
         # stays. A ticket: each change costs seconds, and a cluster that stays without a leader is VaultNoActiveNode.
         expr: |
           round(max by (vault_cluster) (increase(sealwatch_cluster_leader_changes_total[1h])))
-            > 5 # threshold leaderChanges: Changes of the leader within an hour.
+            > on (vault_cluster) cluster:sealwatch_threshold:last{name="leaderChanges"}
             and on (vault_cluster) increase(sealwatch_cluster_leader_changes_total[20m]) > 0
         for: 1m
         labels:

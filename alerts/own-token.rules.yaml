@@ -3,6 +3,13 @@
 groups:
   - name: sealwatch-own-token
     rules:
+      - record: cluster:sealwatch_threshold:last
+        labels: { name: tokenDays }
+        expr: |
+          max by (vault_cluster) (sealwatch_threshold{name="tokenDays"})
+          or max by (vault_cluster) (last_over_time(sealwatch_threshold{name="tokenDays"}[1h]))
+          or 7 * group by (vault_cluster) (sealwatch_token_ttl_seconds)
+
       - alert: SealwatchTokenEndsSoon
         # sealwatch renews a token that it logged in for. An agent renews or replaces one with a tenth of its life left
         # at the latest, so only a token that nothing renews comes into its last twelfth.
@@ -10,10 +17,8 @@ groups:
         # fires.
         expr: |
           min by (vault_cluster) (
-            sealwatch_token_ttl_seconds < clamp_max(
-              sealwatch_token_creation_ttl_seconds / 12,
-              86400 * 7 # threshold tokenDays: Days left of sealwatch's token; at most a twelfth of its life.
-            )
+            sealwatch_token_ttl_seconds < sealwatch_token_creation_ttl_seconds / 12
+              < on (vault_cluster) group_left () 86400 * cluster:sealwatch_threshold:last{name="tokenDays"}
             unless sealwatch_auth_logins_total
           )
           or

@@ -8,6 +8,8 @@
 #   without the collector `problems`. Where the diagnosis knows more, the rule yields to it.
 # - A recording rule stands above its alerts, in their group. So they get its result of the same evaluation, and each file
 #   works alone.
+# - `cluster:sealwatch_threshold:last` is a threshold from sealwatch.yaml, which sealwatch publishes. The rule remembers it
+#   while sealwatch restarts. Without that series, it gives the default to every cluster that has the alert's metric.
 # - severity: critical wakes somebody, warning is for working hours.
 # - No page fires for more than an hour on stale data. A ticket then says what is still known: VaultNodeUnreachable
 #   or VaultProblemUnconfirmed.

@@ -2,7 +2,7 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { policyFor } from "../src/actions/policy.ts";
 import { actions, checks } from "../src/actions/registry.ts";
-import { rulesOf, shippedRuleFiles, withThresholds, type RuleFile } from "../src/alerting/rule-files.ts";
+import { rulesOf, shippedRuleFiles, type RuleFile } from "../src/alerting/rule-files.ts";
 import { declarations } from "../src/app/core.ts";
 import { metricsSections } from "../src/app/metric-sections.ts";
 import { policyOfClients } from "../src/app/read-access.ts";
@@ -88,7 +88,7 @@ export async function generatedFiles(problems: readonly Problem[] = PROBLEMS): P
     ...mintingFiles(),
     ...manifestFiles(),
     ...dashboardFiles(),
-    ...(await chartFiles(alertmanager)),
+    ...(await chartFiles(alertmanager, rules)),
     ...ruleFiles.map(({ name, text }) => [`alerts/${name}`, text] as const),
   ];
   return new Map(files.map(([path, text]) => [path, path.endsWith(".md") ? wrapProse(text) : text]));
@@ -109,17 +109,13 @@ function mintingFiles(): readonly (readonly [string, string])[] {
   ];
 }
 
-/**
- * Returns the new content of every rule file. Hand-written rules get their thresholds from the problems.
- */
+/** Every rule file, with the new content of the generated one. */
 async function updatedRuleFiles(
   problems: readonly Problem[],
   takesNode: (id: string) => boolean,
 ): Promise<readonly RuleFile[]> {
   const generated = { name: "problems.rules.yaml", text: problemAlerts(problems, takesNode) };
-  const handWritten = (await shippedRuleFiles())
-    .filter(({ name }) => name !== generated.name)
-    .map(({ name, text }) => ({ name, text: withThresholds(text) }));
+  const handWritten = (await shippedRuleFiles()).filter(({ name }) => name !== generated.name);
   return [...handWritten, generated].sort((left, right) => (left.name < right.name ? -1 : 1));
 }
 

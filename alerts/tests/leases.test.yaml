@@ -179,3 +179,32 @@ tests:
       - { series: 'sealwatch_leases{vault_cluster="prod"}', values: "0+8000x5 40000x150" }
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS{alertstate="firing"}[150m])', eval_time: 150m }
+
+  - name: "two clusters: each follows the threshold that sealwatch publishes for it, and one without takes the default"
+    interval: 1m
+    input_series:
+      - { series: 'sealwatch_leases{vault_cluster="large"}', values: "60000x90" }
+      - { series: 'sealwatch_leases{vault_cluster="small"}', values: "600x90" }
+      - { series: 'sealwatch_leases{vault_cluster="unpublished"}', values: "60000x90" }
+      - { series: 'sealwatch_threshold{vault_cluster="large",name="leases",instance="old"}', values: "80000x39 stale" }
+      - { series: 'sealwatch_threshold{vault_cluster="large",name="leases",instance="new"}', values: "_x40 55000x50" }
+      - { series: 'sealwatch_threshold{vault_cluster="small",name="leases"}', values: "500x39 700x50" }
+    promql_expr_test:
+      - expr: count by (vault_cluster) (ALERTS{alertname="VaultLeasesMany"})
+        eval_time: 39m
+        exp_samples:
+          - { labels: '{vault_cluster="small"}', value: 1 }
+          - { labels: '{vault_cluster="unpublished"}', value: 1 }
+      - expr: count by (vault_cluster) (ALERTS{alertname="VaultLeasesMany"})
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{vault_cluster="large"}', value: 1 }
+          - { labels: '{vault_cluster="unpublished"}', value: 1 }
+
+  - name: "absent series: a threshold lasts while sealwatch restarts"
+    interval: 1m
+    input_series:
+      - { series: 'sealwatch_leases{vault_cluster="prod"}', values: "60000x10 stale" }
+      - { series: 'sealwatch_threshold{vault_cluster="prod",name="leases"}', values: "80000x10 stale" }
+    promql_expr_test:
+      - { expr: "count_over_time(ALERTS[30m])", eval_time: 30m }

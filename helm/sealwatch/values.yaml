@@ -179,7 +179,9 @@ prometheusRule:
   labels: {}
   # -- Every alert also gets these labels, such as `{ team: platform }`.
   alertLabels: {}
-  # -- These values override the alerts' thresholds, as in `{ leases: 80000 }`. `sealwatch alerts --list` names them.
+  # -- With `true`, it also has the rules of features that `config` does not use.
+  allRules: false
+  # -- These numbers fix thresholds in the alerts alone. Prefer `config.thresholds`, which everything follows.
   thresholds: {}
   # -- This map changes an alert's `for`, `severity` or `enabled`, as in `{ VaultNodeSealed: { for: 5m } }`.
   alerts: {}

@@ -2,7 +2,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { z } from "zod";
-import { ALERT_THRESHOLDS } from "../vocabulary/alert-thresholds.ts";
+import { THRESHOLDS } from "../vocabulary/alert-thresholds.ts";
 import { packageRoot } from "../lib/package/files.ts";
 
 /** A file of Prometheus' alert rules, such as `seal.rules.yaml`. */
@@ -13,11 +13,14 @@ export const SEVERITIES = ["critical", "warning", "info"] as const;
 
 export type Severity = (typeof SEVERITIES)[number];
 
+/** The rules of this name record a threshold for each cluster, with the threshold's name in the label `name`. */
+export const THRESHOLD_RECORD = "cluster:sealwatch_threshold:last";
+
 /**
- * A number in a rule's expression that people may change: `> 50000 # threshold leases: Leases of one cluster.` The
- * chart's template looks for the same mark.
+ * The start of such a rule, up to its number. The number is the default after `or`, and the only value without it. The
+ * chart's template has the same pattern.
  */
-export const THRESHOLD = /(?<![\d.])(?<value>\d[\d.]*) # threshold (?<name>\w+): (?<help>.*)/gu;
+export const THRESHOLD_VALUE = /^(?:max.*\nor max.*\nor )?(?<value>[\d.]+)/u;
 
 export type Threshold = { readonly name: string; readonly value: number; readonly help: string };
 
@@ -28,7 +31,11 @@ const Rule = z.object({
   labels: z.object({ severity: z.enum(SEVERITIES), runbook: z.string().optional() }),
   annotations: z.object({ summary: z.string(), description: z.string() }),
 });
-const RecordingRule = z.object({ record: z.string(), expr: z.string() });
+const RecordingRule = z.object({
+  record: z.string(),
+  expr: z.string(),
+  labels: z.object({ name: z.string() }).optional(),
+});
 const Groups = z.object({ groups: z.array(z.object({ rules: z.array(z.union([Rule, RecordingRule])) })) });
 
 export type RecordingRule = z.infer<typeof RecordingRule>;
@@ -52,26 +59,26 @@ export function rulesOf({ text }: RuleFile): readonly Rule[] {
   return rules
     .filter((rule) => "alert" in rule)
     .map((rule) => {
-      const records = recorded.filter(({ record }) => rule.expr.includes(record));
-      return { ...rule, records, thresholds: thresholdsOf([...records, rule].map(({ expr }) => expr).join("\n")) };
+      const records = recordsOf(rule.expr, recorded);
+      return { ...rule, records, thresholds: records.flatMap(thresholdOf) };
     });
 }
 
-/** A threshold that an expression uses twice is listed once. */
-function thresholdsOf(expr: string): readonly Threshold[] {
-  const all = [...expr.matchAll(THRESHOLD)].map(([, value, name = "", help = ""]) => ({
-    name,
-    value: Number(value),
-    help,
-  }));
-  return all.filter(({ name }, index) => all.findIndex((other) => other.name === name) === index);
+/** The selector of the series that a rule records. */
+export function selectorOf({ record, labels }: Omit<RecordingRule, "expr">): string {
+  return labels === undefined ? record : `${record}{name="${labels.name}"}`;
 }
 
-/** Writes the thresholds that alerts share with their problems into a rule file. */
-export function withThresholds(file: string): string {
-  const shared = new Map(Object.entries(ALERT_THRESHOLDS));
-  return file.replaceAll(
-    THRESHOLD,
-    (mark, value: string, name: string) => `${shared.get(name) ?? value}${mark.slice(value.length)}`,
-  );
+/** Follows recording rules that read others. Each stands below those that it reads. */
+function recordsOf(expr: string, recorded: readonly RecordingRule[]): readonly RecordingRule[] {
+  return recorded.reduceRight<readonly RecordingRule[]>((used, rule) => {
+    const isRead = [{ expr }, ...used].some((reader) => reader.expr.includes(selectorOf(rule)));
+    return isRead ? [rule, ...used] : used;
+  }, []);
+}
+
+function thresholdOf({ record, labels, expr }: RecordingRule): readonly Threshold[] {
+  if (record !== THRESHOLD_RECORD) return [];
+  const name = labels?.name as keyof typeof THRESHOLDS;
+  return [{ name, value: Number(THRESHOLD_VALUE.exec(expr)?.groups?.["value"]), help: THRESHOLDS[name][1] }];
 }

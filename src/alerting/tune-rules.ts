@@ -1,17 +1,29 @@
-import { isMap, parseDocument, visit, type YAMLMap } from "yaml";
+import { isMap, isSeq, parseDocument, visit, type YAMLMap } from "yaml";
 import { parseDuration } from "../lib/duration.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { trimTrailingSlashes } from "../lib/slashes.ts";
-import { rulesOf, THRESHOLD, type RuleFile, type Severity } from "./rule-files.ts";
+import { LINE_WIDTH } from "./one-rule-file.ts";
+import {
+  rulesOf,
+  selectorOf,
+  THRESHOLD_VALUE,
+  type RecordingRule,
+  type Rule,
+  type RuleFile,
+  type Severity,
+} from "./rule-files.ts";
 
 /** Changes to the shipped rules. The chart's `prometheusRule` has the same `thresholds` and `alerts`. */
 export type Tuning = {
+  /** Fixed numbers for all clusters, in place of the configuration's. */
   readonly thresholds?: Readonly<Record<string, number>>;
   readonly alerts?: Readonly<Record<string, AlertTuning>>;
   /** Divides every `for`, interval, range and offset, to see alerts fire on a test cluster without waiting for hours. */
   readonly speed?: number;
   /** The base of every link, unless Prometheus has the external label `sealwatch_url`. */
   readonly externalUrl?: string | undefined;
+  /** An alert that is not needed is left out, with the recording rules that only it reads. Default: all are needed. */
+  readonly isNeeded?: ((rule: Rule) => boolean) | undefined;
 };
 
 export type AlertTuning = { readonly for?: string; readonly severity?: Severity; readonly enabled?: boolean };
@@ -31,10 +43,21 @@ const LINK_BASE = "{{ $externalLabels.sealwatch_url }}";
 export function tuneRules(files: readonly RuleFile[], tuning: Tuning): readonly RuleFile[] {
   const [unknown] = unknownNames(files, tuning);
   if (unknown !== undefined) throw new Error(`cannot change the alert rules: ${unknown}`);
-  return files.map(({ name, text }) => {
-    const document = parseDocument(text);
-    visit(document, { Map: (_key, node) => (isRule(node) ? tuneRule(node, tuning) : tuneGroup(node, tuning)) });
-    return { name, text: document.toString({ lineWidth: 0 }) };
+  return files.map((file) => {
+    const needed = new Set(
+      rulesOf(file)
+        .filter((rule) => tuning.isNeeded?.(rule) ?? true)
+        .flatMap(({ alert, records }) => [alert, ...records.map(selectorOf)]),
+    );
+    const document = parseDocument(file.text);
+    visit(document, {
+      Map: (_key, node) => {
+        if (!isRule(node)) return tuneGroup(node, tuning);
+        return needed.has(nameOf(node)) ? tuneRule(node, tuning) : visit.REMOVE;
+      },
+    });
+    visit(document, { Map: (_key, node) => (isEmptyGroup(node) ? visit.REMOVE : undefined) });
+    return { name: file.name, text: document.toString({ lineWidth: LINE_WIDTH }) };
   });
 }
 
@@ -59,6 +82,15 @@ function isRule(node: unknown): boolean {
   return isMap(node) && node.has("expr");
 }
 
+function nameOf(rule: YAMLMap): string {
+  return rule.has("alert") ? String(rule.get("alert")) : selectorOf(rule.toJSON() as RecordingRule);
+}
+
+function isEmptyGroup(node: YAMLMap): boolean {
+  const rules = node.get("rules");
+  return isSeq(rules) && rules.items.length === 0;
+}
+
 function tuneGroup(group: YAMLMap, { speed = 1 }: Tuning): void {
   if (group.has("interval")) group.set("interval", faster(String(group.get("interval")), speed, SHORTEST_FOR_MS));
 }
@@ -66,10 +98,9 @@ function tuneGroup(group: YAMLMap, { speed = 1 }: Tuning): void {
 function tuneRule(rule: YAMLMap, { thresholds = {}, alerts = {}, speed = 1, externalUrl }: Tuning): symbol {
   const { enabled = true, severity, for: wait = String(rule.get("for")) } = alerts[String(rule.get("alert"))] ?? {};
   if (!enabled) return visit.REMOVE;
+  const fixed = thresholds[String(rule.getIn(["labels", "name"]))];
   const expr = String(rule.get("expr"))
-    .replaceAll(THRESHOLD, (mark, value: string, name: string) =>
-      Object.hasOwn(thresholds, name) ? `${thresholds[name]}${mark.slice(value.length)}` : mark,
-    )
+    .replace(THRESHOLD_VALUE, (start) => String(fixed ?? start))
     .replaceAll(TIMES, (time) => faster(time, speed, SHORTEST_RANGE_MS))
     .replaceAll(SUBQUERY_STEPS, (time) => faster(time, speed, SHORTEST_FOR_MS));
   rule.set("expr", expr);

@@ -17,12 +17,13 @@ import type { ScheduleState } from "../runs/metrics/schedule-metrics.ts";
 import { createSlackMetrics, type SlackMetrics } from "../slack/metrics.ts";
 import { INTERACTIONS, REFUSALS as SLACK_REFUSALS } from "../slack/observer.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
+import { thresholdsOfCluster } from "../vocabulary/alert-thresholds.ts";
 import { sendPage } from "../web/page.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
 type ExporterOptions = {
   /** The current configuration. */
-  readonly config: () => Pick<Config, "exporter">;
+  readonly config: () => Pick<Config, "exporter" | "clusters" | "thresholds">;
   /** The flag `--compat-metrics`. */
   readonly compatMetrics: boolean;
   /** Must return the same live array every time. */
@@ -83,12 +84,13 @@ export function createExporter(options: ExporterOptions): Exporter {
 
 /** Builds the modules once for each loaded configuration, not at every scrape. */
 function cachedSetup({ config, compatMetrics, clusters, collectors }: ExporterOptions): () => ExporterSetup {
+  const thresholds: ExporterSetup["thresholds"] = (cluster) => thresholdsOfCluster(config(), cluster);
   let last: { readonly loaded: Config["exporter"]; readonly setup: ExporterSetup } | undefined;
   return () => {
     const loaded = config().exporter;
     if (last?.loaded !== loaded) {
       const exporter = { ...loaded, compatMetrics: compatMetrics || loaded.compatMetrics };
-      last = { loaded, setup: exporterSetup({ exporter }, { clusters, collectors }) };
+      last = { loaded, setup: exporterSetup({ exporter }, { clusters, collectors, thresholds }) };
     }
     return last.setup;
   };

@@ -17,6 +17,7 @@ import { abortable, finishesInTime, withDeadline } from "../lib/deadline.ts";
 import type { Logger } from "../lib/logger.ts";
 import { buildName } from "../lib/package/files.ts";
 import { timeoutSignal } from "../lib/running-time.ts";
+import { thresholdsOfCluster } from "../vocabulary/alert-thresholds.ts";
 import { siteOf, withOperator } from "../vocabulary/site.ts";
 import { createRecordedRuns } from "../runs/runner/recorded-runs.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -72,7 +73,9 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
     ({ open }) => open?.({ config, env, logger, isServer: watches !== undefined }) ?? [],
   );
   const { subscribe, ...diagnosis } = withListeners(
-    createDiagnosis(watches === undefined ? withPeriodicReload(memory) : memory, PROBLEMS, () => config().thresholds),
+    createDiagnosis(watches === undefined ? withPeriodicReload(memory) : memory, PROBLEMS, (name) =>
+      thresholdsOfCluster(config(), name),
+    ),
   );
   const [readRuns, logsOf] = [createRecordedRuns(), logSource(options)];
   const operatorOf = createOperatorReader(config, env);

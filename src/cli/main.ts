@@ -193,7 +193,11 @@ function addAlertsCommand(program: Command, { io, env, done }: Cli): void {
     )
     .option(
       "-c, --config <file>",
-      "Read `externalUrl` from this configuration file. Default: sealwatch.yaml, if it exists",
+      "Print the rules that can fire with this configuration file, and link them to its `externalUrl`. Default: sealwatch.yaml, if it exists",
+    )
+    .option(
+      "--all",
+      "Print every rule, also those of features that the configuration does not use. This is the default without a configuration",
     )
     .option(
       "--speed <factor>",

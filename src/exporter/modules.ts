@@ -1,5 +1,6 @@
 import type { Config } from "../config/schema.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
+import type { AlertThresholds } from "../vocabulary/alert-thresholds.ts";
 import type { Collector } from "./collector.ts";
 import { compat } from "./compat.ts";
 import type { PassthroughConfig } from "./native/family-rules.ts";
@@ -22,6 +23,7 @@ export type ExporterSetup = {
   /** By name; `default` is always there. */
   readonly modules: ReadonlyMap<string, ScrapeModule>;
   readonly timeouts: ScrapeTimeouts;
+  readonly thresholds: (cluster: string) => AlertThresholds;
 };
 
 export type ScrapeTimeouts = {
@@ -31,7 +33,7 @@ export type ScrapeTimeouts = {
   readonly offsetMs: number;
 };
 
-type SetupParts = {
+type SetupParts = Pick<ExporterSetup, "thresholds"> & {
   /** Called at every scrape. */
   readonly clusters: () => readonly VaultCluster[];
   /** Every collector. The same objects serve every configuration, so that they keep their state over a reload. */
@@ -52,6 +54,7 @@ export function exporterSetup({ exporter }: Pick<Config, "exporter">, parts: Set
     // A configured module named `default` replaces the built-in one.
     modules: new Map([[DEFAULT_MODULE, fallback], ...modules]),
     timeouts: { defaultMs, offsetMs },
+    thresholds: parts.thresholds,
   };
 }
 

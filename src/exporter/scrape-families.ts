@@ -1,6 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import type { AuthStats } from "../vault/call.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
+import type { AlertThresholds } from "../vocabulary/alert-thresholds.ts";
 import {
   counter,
   gauge,
@@ -28,6 +29,12 @@ const collectorLastSuccess = gauge(
   "sealwatch_collector_last_success_timestamp_seconds",
   "When the collector last read all of its subject, in any scrape since sealwatch started, Unix time; 0 when it never did.",
   ["collector"],
+);
+
+const threshold = gauge(
+  "sealwatch_threshold",
+  "Each threshold of the configuration, or its default, in the unit that its name says. The alert rules and the dashboards read it.",
+  ["name"],
 );
 
 const discoverySuccess = gauge(
@@ -81,6 +88,7 @@ export const SCRAPE_FAMILIES: readonly FamilyDeclaration[] = [
   collectorSuccess,
   collectorDuration,
   collectorLastSuccess,
+  threshold,
 ];
 
 /**
@@ -152,6 +160,16 @@ function samplesOf(
 
 function inCluster(cluster: string, { labels, value }: Sample): Sample {
   return { labels: { vault_cluster: cluster, ...labels }, value };
+}
+
+export function thresholdFamily(
+  clusters: readonly VaultCluster[],
+  thresholdsOf: (cluster: string) => AlertThresholds,
+): Family {
+  const samples = clusters.flatMap(({ name: cluster }) =>
+    Object.entries(thresholdsOf(cluster)).map(([name, value]) => inCluster(cluster, { labels: { name }, value })),
+  );
+  return withSamples(threshold, samples);
 }
 
 export function discoveryFamilies(clusters: readonly VaultCluster[]): readonly Family[] {

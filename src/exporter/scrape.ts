@@ -13,11 +13,14 @@ import type { PassthroughConfig } from "./native/family-rules.ts";
 import { createPassthrough, passthroughFamilies } from "./native/passthrough.ts";
 import { createRulesCache, type RulesCache } from "./native/rules-cache.ts";
 import type { CallRecorder, ProbeHistory, ProbeRecord } from "./probe-history.ts";
+import type { ExporterSetup } from "./modules.ts";
 import type { ProbeRequest } from "./probe-request.ts";
-import { nodeFamilies, scrapeFamilies } from "./scrape-families.ts";
+import { nodeFamilies, scrapeFamilies, thresholdFamily } from "./scrape-families.ts";
 
 /** The state that lasts from one scrape to the next. */
 export type ScrapeState = {
+  /** Called at every scrape, so that a reload applies from the next scrape on. */
+  readonly setup: () => ExporterSetup;
   readonly clock: Clock;
   readonly recorder: CallRecorder;
   readonly history: ProbeHistory;
@@ -65,7 +68,8 @@ export function scrape(
     lastSuccess.note(outcomes);
     logFailures(outcomes);
     observe(outcomes);
-    return { families: scrapeFamilies(target.clusters, outcomes, lastSuccess), record };
+    const thresholds = thresholdFamily(target.clusters, state.setup().thresholds);
+    return { families: [...scrapeFamilies(target.clusters, outcomes, lastSuccess), thresholds], record };
   });
   return { ...nativePage, scraped };
 }

@@ -68,6 +68,11 @@ export type Keys = {
  */
 export type Feature = {
   readonly keys?: { readonly [Section in keyof Keys]?: Partial<Keys[Section]> };
+  /**
+   * The feature has no problem and no metric unless one of these keys is set, so its alert rules are left out then. `*`
+   * is any item of a list. Default: the rules are always there.
+   */
+  readonly enabledBy?: readonly string[];
   /** The parts of the configuration that are left out if they have an error, smallest first; `*` is any item. */
   readonly optionalParts?: readonly (readonly string[])[];
   /** Checks what the schemas cannot. It is called only if the configuration has one of the feature's keys. */

@@ -234,6 +234,7 @@ const cases: Readonly<Record<string, Case>> = {
   "doctor --test-alert": { without: "doctor", with: "doctor --test-alert", shows: /test-alert +not sent/u },
   "doctor --token-file": { without: "doctor --hardening", with: "doctor --token-file no-token", shows: /no-token/u },
 
+  "alerts --all": { without: "alerts --list", with: "alerts --list --all", shows: /^VaultKmsKeyDisabled /mu },
   "alerts --list": { without: "alerts", with: "alerts --list", shows: /^ALERT +SEVERITY/mu },
   "alerts --out": { without: "alerts --list", with: "alerts --out rules", shows: /written to rules/u },
   "alerts --set": { without: "alerts --list", with: "alerts --list --set leases=7", shows: /leases=7$/mu },

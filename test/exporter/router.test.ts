@@ -19,7 +19,9 @@ const collector = (collect: Collector["collect"], name = "one"): Collector => ({
 });
 
 const ours = (page: string): readonly string[] =>
-  page.split("\n").filter((line) => line.startsWith("sealwatch_") && !line.startsWith("sealwatch_build_info"));
+  page
+    .split("\n")
+    .filter((line) => line.startsWith("sealwatch_") && !/^sealwatch_(?:build_info|threshold)/u.test(line));
 
 describe("GET /metrics", () => {
   it("writes every cluster's families on one page, with the expected nodes and each collector's success", async () => {
@@ -37,7 +39,7 @@ describe("GET /metrics", () => {
 
     expect(response.status).toBe(200);
     expect(response.headers.get("content-type")).toBe("text/plain; version=0.0.4; charset=utf-8");
-    expect((await response.text()).split("# HELP process_cpu_user_seconds_total")[0])
+    expect((await response.text()).split("\n# HELP sealwatch_threshold")[0])
       .toBe(`# HELP sealwatch_cluster_expected_nodes How many nodes there should be: the configured number, otherwise the highest number seen since the start. Always a sample for every configured cluster, whatever fails, so that an alert can detect other series that are missing.
 # TYPE sealwatch_cluster_expected_nodes gauge
 sealwatch_cluster_expected_nodes{vault_cluster="prod"} 1

@@ -4,6 +4,7 @@ import type { AddressInfo } from "node:net";
 import express from "express";
 import { systemTimers } from "../../src/app/system.ts";
 import type { Collector } from "../../src/exporter/collector.ts";
+import { ALERT_THRESHOLDS } from "../../src/vocabulary/alert-thresholds.ts";
 import type { ExporterSetup, ScrapeModule } from "../../src/exporter/modules.ts";
 import { createCallRecorder, createProbeHistory } from "../../src/exporter/probe-history.ts";
 import { createMetricsRouter, type MetricsRouterOptions } from "../../src/exporter/router.ts";
@@ -31,6 +32,7 @@ export async function serve(options: ServeOptions): Promise<Served> {
     clusters,
     modules: new Map(Object.entries({ default: { collectors, passthrough }, ...modules })),
     timeouts: timeouts ?? { defaultMs: 9000, offsetMs: 500 },
+    thresholds: () => ALERT_THRESHOLDS,
   };
   const app = express();
   app.set("query parser", "simple");

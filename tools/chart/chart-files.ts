@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { Rule } from "../../src/alerting/rule-files.ts";
 import { actions, checks } from "../../src/actions/registry.ts";
 import { scratchPodGrants } from "../../src/features/restore-drill/pod/grants.ts";
 import { configJsonSchema } from "../../src/config/schema.ts";
@@ -10,13 +11,17 @@ import { builtinRunbooks, filesIn, isRunbookFile, PARTS_FOLDER } from "../../src
 import { parseFile } from "../../src/runbook/parse.ts";
 import { alertmanagerData } from "./alertmanager.ts";
 import { kubernetesNeedsData } from "./kubernetes-needs.ts";
+import { ruleNeedsData } from "./rule-needs.ts";
 import { routesData } from "./routes.ts";
 import { readValues, valuesSchema, withValuesTable } from "./values.ts";
 
 const CHART = "helm/sealwatch";
 
 /** The generated files of the Helm chart, by their path below the repository. */
-export async function chartFiles(alertmanagerExample: string): Promise<readonly (readonly [string, string])[]> {
+export async function chartFiles(
+  alertmanagerExample: string,
+  rules: readonly Rule[],
+): Promise<readonly (readonly [string, string])[]> {
   const read = async (name: string): Promise<string> => await readFile(join(packageRoot, CHART, name), "utf8");
   const values = readValues(await read("values.yaml"));
   const needs = kubernetesNeedsData({
@@ -29,6 +34,7 @@ export async function chartFiles(alertmanagerExample: string): Promise<readonly 
     [`${CHART}/README.md`, withValuesTable(await read("README.md"), values)],
     [`${CHART}/files/alertmanager.json`, alertmanagerData(alertmanagerExample)],
     [`${CHART}/files/kubernetes-needs.json`, needs],
+    [`${CHART}/files/rule-needs.json`, ruleNeedsData(rules)],
     [`${CHART}/files/routes.json`, routesData()],
   ];
 }

@@ -1,7 +1,7 @@
 import { AUDIT_LOG_ROWS } from "./audit-log.ts";
 import type { Dashboard } from "./dashboard.ts";
-import { graph, stat } from "./panels.ts";
-import { CLUSTER, highest, lowest, meanSeconds, NODES, perSecond } from "./queries.ts";
+import { graph, limitedStat, stat } from "./panels.ts";
+import { CLUSTER, highest, lowest, meanSeconds, NODES, perSecond, threshold } from "./queries.ts";
 import { commitDuration } from "./raft.ts";
 
 const NEEDS_TELEMETRY = "Needs an active node and Vault's telemetry stanza.";
@@ -31,11 +31,11 @@ export const auditState = stat({
   runbook: "audit-device-failure",
 });
 
-const deviceCount = stat({
+const deviceCount = limitedStat({
   title: "Audit devices",
   description: "Vault refuses requests when no device can write, so one device alone is a single point of failure.",
   query: devices,
-  colors: ["orange", [2, "green"]],
+  isBad: `< ${threshold("auditDevices")}`,
   empty: "cannot be read",
 });
 
@@ -137,6 +137,7 @@ const memory = graph({
     "Of each node's machine. A container may reach its own limit long before. Vault's standbys do not report it.",
   query: {
     "{{vault_node}}": `max by (vault_node) (1 - ${ofNodes("sealwatch_host_memory_available_bytes")} / ${ofNodes("sealwatch_host_memory_bytes")})`,
+    threshold: `${threshold("memoryUsedPercent")} / 100 and on () ${ofNodes("sealwatch_host_memory_bytes")}`,
   },
   unit: "percentunit",
   empty: "Needs the collector host.",
@@ -151,6 +152,7 @@ const disk = graph({
     "The fullest local file system of each node, which need not be raft's. Vault's standbys do not report it.",
   query: {
     "{{vault_node}}": `max by (vault_node) (${used} / (${used} + ${ofNodes("sealwatch_host_disk_available_bytes")}))`,
+    threshold: `${threshold("diskLowPercent")} / 100 and on () ${used}`,
   },
   unit: "percentunit",
   empty: "Needs the collector host and a local file system.",

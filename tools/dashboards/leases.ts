@@ -1,6 +1,6 @@
 import type { Dashboard } from "./dashboard.ts";
-import { graph, stat } from "./panels.ts";
-import { CLUSTER, highest, perSecond } from "./queries.ts";
+import { graph, limitedStat, stat } from "./panels.ts";
+import { CLUSTER, highest, perSecond, threshold } from "./queries.ts";
 
 const NEEDS_TELEMETRY = "Needs an active node and Vault's telemetry stanza.";
 const COUNTED_RARELY = "Vault counts every 10 minutes, and not yet on a new leader.";
@@ -14,10 +14,11 @@ export const leaseCount = graph({
   runbook: "lease-explosion",
 });
 
-const now = stat({
+const now = limitedStat({
   title: "Leases now",
   description: "All leases, by the active node's own count. Needs Vault's telemetry stanza.",
   query: highest("sealwatch_leases"),
+  isBad: `> ${threshold("leases")}`,
   empty: "needs telemetry and a leader",
   runbook: "lease-explosion",
 });
@@ -29,20 +30,21 @@ const tokens = stat({
   empty: "not counted yet, or not read",
 });
 
-const irrevocable = stat({
+const irrevocable = limitedStat({
   title: "Irrevocable leases",
   description: "Leases that Vault gave up revoking: their credentials still work in some backend.",
   query: highest("sealwatch_leases_irrevocable"),
-  colors: ["green", [1, "orange"]],
+  isBad: `> ${threshold("irrevocableLeases")}`,
   empty: "cannot be read",
 });
 
-const quota = stat({
+const quota = limitedStat({
   title: "Fullest lease quota",
   description: "Vault Enterprise refuses new leases when a lease-count quota is full.",
   query: `max(sealwatch_quota_leases{${CLUSTER}} / sealwatch_quota_lease_limit{${CLUSTER}})`,
   unit: "percentunit",
-  colors: ["green", [0.9, "orange"], [1, "red"]],
+  isBad: `> ${threshold("leaseQuotaPercent")} / 100`,
+  colors: ["orange", [1, "red"]],
   empty: "Enterprise quotas only",
   runbook: "lease-explosion",
 });

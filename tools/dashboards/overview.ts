@@ -2,8 +2,8 @@ import { backupState } from "./backups.ts";
 import type { Dashboard } from "./dashboard.ts";
 import { auditState, requestDuration, requests } from "./latency.ts";
 import { leaseCount } from "./leases.ts";
-import { stat, table, timeline } from "./panels.ts";
-import { CLUSTER, highest, lowest, NODES } from "./queries.ts";
+import { limitedStat, stat, table, timeline } from "./panels.ts";
+import { CLUSTER, highest, lowest, NODES, threshold } from "./queries.ts";
 import { activeFor, failureTolerance } from "./raft.ts";
 
 const DAY = 86_400;
@@ -120,10 +120,11 @@ const kmsKey = stat({
   runbook: "kms-unavailable",
 });
 
-const keyring = stat({
+const keyring = limitedStat({
   title: "Age of the storage key",
   description: "Time since the key that encrypts storage was last rotated.",
   query: `time() - ${highest("sealwatch_keyring_install_timestamp_seconds")}`,
+  isBad: `> ${DAY} * ${threshold("keyringAgeDays")}`,
   unit: "s",
   empty: "cannot be read",
 });
@@ -143,12 +144,13 @@ const replication = stat({
   empty: "Enterprise secondary only",
 });
 
-const license = stat({
+const license = limitedStat({
   title: "Licence expires in",
   description: "Time until the licence of Vault Enterprise expires. Negative: it has expired.",
   query: `${lowest("sealwatch_license_expiry_timestamp_seconds")} - time()`,
   unit: "s",
-  colors: ["red", [0, "orange"], [30 * DAY, "green"]],
+  isBad: `< ${DAY} * ${threshold("licenseWarningDays")}`,
+  colors: ["red", [0, "orange"]],
   empty: "Vault Enterprise only",
 });
 

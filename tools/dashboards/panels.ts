@@ -69,6 +69,32 @@ export function stat(content: Content & { readonly query: Queries }): Panel {
   };
 }
 
+type Limit = {
+  /** The comparison that holds for a bad value, such as `> 5`. Its number may be a query. */
+  readonly isBad: string;
+  /** The colours of a bad value; default: orange. */
+  readonly colors?: Content["colors"];
+};
+
+/** A stat that is green within a configured threshold. Grafana's own thresholds are fixed, so each colour has a query. */
+export function limitedStat({
+  query,
+  isBad,
+  colors = ["orange"],
+  ...content
+}: Content & Limit & { readonly query: string }): Panel {
+  const bad = `(${query}) ${isBad}`;
+  const properties = [{ id: "thresholds", value: field({ ...content, colors }).thresholds }];
+  return {
+    ...stat({ ...content, query }),
+    targets: targets({ good: `(${query}) unless ${bad}`, bad }, "instant"),
+    fieldConfig: {
+      defaults: field({ ...content, colors: ["green"] }),
+      overrides: [{ matcher: { id: "byFrameRefID", options: "B" }, properties }],
+    },
+  };
+}
+
 /** Values over time. Gaps stay gaps, and the axis includes 0. */
 export function graph(content: Omit<Content, "colors" | "valueLabels"> & { readonly query: Queries }): Panel {
   const options: Json<Graph.Options> = {

@@ -3,6 +3,8 @@
  * highest, or the lowest where low is bad. Only what a replica counts of its own work is a sum.
  */
 
+import { ALERT_THRESHOLDS, type AlertThresholds } from "../../src/vocabulary/alert-thresholds.ts";
+
 /** Selects the cluster that is chosen on the dashboard. */
 export const CLUSTER = 'vault_cluster="$cluster"';
 
@@ -16,6 +18,11 @@ export function highest(metric: string, by?: string): string {
 
 export function lowest(metric: string, by?: string): string {
   return `min${grouped(by)}(${metric}{${CLUSTER}})`;
+}
+
+/** A threshold of the chosen cluster, or its default if sealwatch does not publish it. */
+export function threshold(name: keyof AlertThresholds): string {
+  return `(max(sealwatch_threshold{${CLUSTER}, name="${name}"}) or vector(${ALERT_THRESHOLDS[name]}))`;
 }
 
 /** The rate of a counter that Vault keeps. */

@@ -1,5 +1,6 @@
 import type { Rule, Severity } from "../../src/alerting/rule-files.ts";
 import { stripTemplate } from "../../src/alerting/strip-template.ts";
+import { THRESHOLDS } from "../../src/vocabulary/alert-thresholds.ts";
 import { generatedNote, markdownTable } from "./markdown.ts";
 
 const SECTIONS: readonly (readonly [Severity, string])[] = [
@@ -27,6 +28,8 @@ ${sections.join("\n\n")}
 
 ## Thresholds
 
+[Set a threshold in \`sealwatch.yaml\`](../alerting.md#thresholds), for all clusters or for one. A threshold without an alert in this table is applied by the diagnosis, and \`--set\` cannot change it.
+
 ${markdownTable(["threshold", "default", "what it is", "alert"], thresholdRows(sorted))}
 
 ## Changing them
@@ -34,7 +37,7 @@ ${markdownTable(["threshold", "default", "what it is", "alert"], thresholdRows(s
 \`sealwatch alerts\` prints the rules as one file, with your changes. Run the same command after an upgrade: it stands in the file's first line. The links begin with \`--url\`, or else with the configuration's \`externalUrl\`. Prometheus' external label \`sealwatch_url\` wins over both.
 
 \`\`\`sh
-sealwatch alerts --set leases=80000 --set VaultNodeSealed.for=5m > sealwatch.rules.yaml
+sealwatch alerts --set VaultNodeSealed.for=5m > sealwatch.rules.yaml
 sealwatch alerts --set VaultNodeSealed.severity=warning --set VaultKeyringOld.enabled=false --out rules
 sealwatch alerts --list
 \`\`\`
@@ -44,13 +47,12 @@ The chart takes the same changes as values:
 \`\`\`yaml
 prometheusRule:
   enabled: true
-  thresholds: { leases: 80000 }
   alerts:
     VaultNodeSealed: { for: 5m, severity: warning }
     VaultKeyringOld: { enabled: false }
 \`\`\`
 
-Both refuse a name that they do not know. A change holds for every cluster, and for the alerts only: \`status\`, \`doctor\` and the runbooks follow [\`thresholds\`](../alerting.md#thresholds) in the configuration. If you lower an alert's severity, check the inhibitions that name it, or a ticket may hide a page.
+Both refuse a name that they do not know. \`--set leases=80000\` and the chart's \`prometheusRule.thresholds\` fix a threshold in the rules, for every cluster. \`status\`, the dashboards and the runbooks do not follow such a number, so \`doctor\` warns if it differs from the configuration. If you lower an alert's severity, check the inhibitions that name it, or a ticket may hide a page.
 
 To see alerts fire on a test cluster, \`--speed 60\` divides every \`for\`, range and offset by 60. A \`for\` stays at least 1 s and a range 10 s, so scrape every second or two.
 `;
@@ -67,11 +69,8 @@ function alertRow({ alert, for: wait, labels, annotations }: Rule): readonly str
 }
 
 function thresholdRows(rules: readonly Rule[]): readonly (readonly string[])[] {
-  const uses = rules.flatMap(({ alert, thresholds }) => thresholds.map((threshold) => ({ ...threshold, alert })));
-  return [...Map.groupBy(uses, ({ name }) => name)].map(([name, same]) => [
-    `\`${name}\``,
-    String(same[0]?.value),
-    same[0]?.help ?? "",
-    same.map(({ alert }) => `\`${alert}\``).join(", "),
-  ]);
+  return Object.entries(THRESHOLDS).map(([name, [value, help]]) => {
+    const readers = rules.filter(({ thresholds }) => thresholds.some((threshold) => threshold.name === name));
+    return [`\`${name}\``, String(value), help, readers.map(({ alert }) => `\`${alert}\``).join(", ")];
+  });
 }

@@ -9,6 +9,7 @@
   {{- $_ := set $labels "namespace" .Release.Namespace }}
 {{- end }}
 {{- $linkBase := include "sealwatch.linkBase" . }}
+{{- $needed := include "sealwatch.neededRules" . | fromJsonArray }}
 {{- $groups := list }}
 {{- $knownAlerts := list }}
 {{- $knownThresholds := list }}
@@ -17,13 +18,14 @@
     {{- $rules := list }}
     {{- range $rule := $group.rules }}
       {{- $knownAlerts = append $knownAlerts $rule.alert }}
-      {{- range $mark := regexFindAll "# threshold \\w+" $rule.expr -1 }}
-        {{- $knownThresholds = append $knownThresholds (trimPrefix "# threshold " $mark) }}
-      {{- end }}
-      {{- range $name, $value := $thresholds }}
-        {{- $mark := printf " # threshold %s:" $name }}
-        {{- $number := toJson $value | trimAll "\"" }}
-        {{- $_ := set $rule "expr" (regexReplaceAllLiteral (print "\\d[\\d.]*" (regexQuoteMeta $mark)) $rule.expr (print $number $mark)) }}
+      {{- $name := or $rule.alert $rule.record }}
+      {{- if eq $name "cluster:sealwatch_threshold:last" }}
+        {{- $name = printf "%s{name=%q}" $name $rule.labels.name }}
+        {{- $knownThresholds = append $knownThresholds $rule.labels.name }}
+        {{- if hasKey $thresholds $rule.labels.name }}
+          {{- $number := get $thresholds $rule.labels.name | toJson | trimAll "\"" }}
+          {{- $_ := set $rule "expr" (regexReplaceAllLiteral "^max.*\nor max.*\nor [0-9.]+" $rule.expr $number) }}
+        {{- end }}
       {{- end }}
       {{- if $rule.alert }}
         {{- $_ := set $rule "labels" (merge $rule.labels $labels) }}
@@ -32,12 +34,12 @@
           {{- $_ := set $rule.annotations "runbook_url" (replace $label (printf "or %s %q" $label .) $rule.annotations.runbook_url) }}
         {{- end }}
       {{- end }}
-      {{- $change := get $changes (default "" $rule.alert) | default dict }}
+      {{- $change := get $changes $name | default dict }}
       {{- with $change.for }}{{ $_ := set $rule "for" . }}{{ end }}
       {{- with $change.severity }}{{ $_ := set $rule.labels "severity" . }}{{ end }}
-      {{- if dig "enabled" true $change }}{{ $rules = append $rules $rule }}{{ end }}
+      {{- if and (dig "enabled" true $change) (or $.Values.prometheusRule.allRules (has $name $needed)) }}{{ $rules = append $rules $rule }}{{ end }}
     {{- end }}
-    {{- $groups = append $groups (set $group "rules" $rules) }}
+    {{- if $rules }}{{ $groups = append $groups (set $group "rules" $rules) }}{{ end }}
   {{- end }}
 {{- end }}
 {{- range $name := keys $thresholds }}
@@ -47,7 +49,7 @@
 {{- end }}
 {{- range $name := keys $changes }}
   {{- if not (has $name $knownAlerts) }}
-    {{- fail (printf "prometheusRule.alerts: there is no alert %q; `sealwatch alerts --list` and docs/reference/alerts.md name them all" $name) }}
+    {{- fail (printf "prometheusRule.alerts: there is no alert %q; `sealwatch alerts --list --all` and docs/reference/alerts.md name them all" $name) }}
   {{- end }}
 {{- end }}
 apiVersion: monitoring.coreos.com/v1

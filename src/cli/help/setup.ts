@@ -62,9 +62,9 @@ export const SETUP_HELP: HelpTexts = {
     arguments: { part: "What to print. Default: all." },
   },
   alerts: {
-    description: `Prints sealwatch's alert rules for Prometheus. Use --set to adapt the rules to your cluster, and
-      load the result into Prometheus yourself. To see which alerts are firing, use \`sealwatch status\`.`,
-    examples: ["sealwatch alerts --list", "sealwatch alerts --set VaultNodeSealed.for=5m --set leases=80000"],
+    description: `Prints sealwatch's alert rules for Prometheus, without those of features that your configuration does
+      not use. Load the result into Prometheus yourself. The rules follow the configuration's \`thresholds\`. To see which alerts are firing, use \`sealwatch status\`.`,
+    examples: ["sealwatch alerts --list", "sealwatch alerts --set VaultNodeSealed.for=5m --all"],
   },
   slack: {
     description: "Helps you to create and test sealwatch's Slack app.",

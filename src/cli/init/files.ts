@@ -48,7 +48,7 @@ export async function filesOf(plan: Plan, settings: Settings, flags: InitFlags):
         : "creates the policies, the read login and the operator's login",
     },
     ...(additions === undefined ? [] : [{ path: ADDITIONS_FILE, text: additions, purpose: "what the servers lack" }]),
-    ...(helm === undefined ? await monitoringFiles(plan, flags, webhookToken) : []),
+    ...(helm === undefined ? await monitoringFiles(plan, settings, flags, webhookToken) : []),
     ...(slackChannel === undefined ? [] : [{ path: MANIFEST_FILE, text: manifest, purpose: "the Slack app" }]),
     ...shipperFiles(plan),
     ...secretFiles(plan, webhookToken),
@@ -85,7 +85,12 @@ function shipperFiles(plan: Plan): readonly NewFile[] {
  * Prometheus and Alertmanager each get a directory, whose files can be copied into that program's configuration
  * directory.
  */
-async function monitoringFiles(plan: Plan, flags: InitFlags, webhookToken: string): Promise<readonly NewFile[]> {
+async function monitoringFiles(
+  plan: Plan,
+  { config }: Settings,
+  flags: InitFlags,
+  webhookToken: string,
+): Promise<readonly NewFile[]> {
   const { prometheusConfig, alertmanagerConfig } = flags;
   // A copy of the user's own configuration is secret, because it may contain passwords.
   const ofProgram = (existing: string | undefined, parts: string) => ({
@@ -98,7 +103,7 @@ async function monitoringFiles(plan: Plan, flags: InitFlags, webhookToken: strin
       text: await prometheusText(plan, prometheusConfig),
       ...ofProgram(prometheusConfig, "the scrape job and the rules"),
     },
-    { path: `prometheus/${RULES_FILE}`, text: await rulesText(plan.externalUrl) },
+    { path: `prometheus/${RULES_FILE}`, text: await rulesText(plan.externalUrl, config) },
   ];
   if (!plan.hasWebhook) return prometheus;
   return [

@@ -1,13 +1,15 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { parse, stringify } from "yaml";
+import { asOneFile, groupsOf } from "../../alerting/one-rule-file.ts";
+import { canFire, type Usage } from "../../app/rule-needs.ts";
 import { rulesOf, SEVERITIES, shippedRuleFiles, type RuleFile } from "../../alerting/rule-files.ts";
 import { tuneRules, unknownNames, type AlertTuning, type Tuning } from "../../alerting/tune-rules.ts";
+import { loadAsWritten } from "../../config/load-as-written.ts";
 import { loadExternalUrl } from "../../config/load-external-url.ts";
 import { BaseUrl } from "../../config/sections/values.ts";
 import { toFailure } from "../../lib/failure.ts";
 import { suggestion } from "../../lib/nearest.ts";
-import { EXIT, reportFindings, table } from "../io.ts";
+import { EXIT, reportFindings, table, type Io } from "../io.ts";
 import { defaultConfigFile, type Cli } from "../options.ts";
 
 export type AlertsFlags = {
@@ -16,6 +18,7 @@ export type AlertsFlags = {
   readonly url?: string;
   readonly config?: string;
   readonly out?: string;
+  readonly all?: boolean;
   readonly list: boolean;
   readonly json?: boolean;
 };
@@ -33,19 +36,31 @@ export async function alerts({ io, env }: Pick<Cli, "io" | "env">, flags: Alerts
   const refusals = [...mistakes, ...unknownNames(shipped, tuning)];
   for (const refusal of refusals) io.err(`sealwatch alerts: ${refusal}`);
   if (refusals.length > 0) {
-    io.err("`sealwatch alerts --list` shows all alerts and thresholds.");
+    io.err("`sealwatch alerts --list --all` shows all alerts and thresholds.");
     return EXIT.badInput;
   }
-  const isNamed = flags.config !== undefined;
+  const [file, isNamed] = [flags.config ?? defaultConfigFile(env), flags.config !== undefined];
   const { externalUrl, findings } =
     flags.url === undefined
-      ? await loadExternalUrl(flags.config ?? defaultConfigFile(env), { isNamed })
+      ? await loadExternalUrl(file, { isNamed })
       : { externalUrl: flags.url.trim(), findings: [] };
   reportFindings(io, findings, false);
   if (isNamed && findings.length > 0) return EXIT.badInput;
   if (findings.length > 0) io.err("sealwatch alerts: continuing without externalUrl; give --url for the links");
-  const files = tuneRules(shipped, { ...tuning, externalUrl });
-  const head = headOf(flags, externalUrl);
+  const config = flags.all === true ? undefined : await loadAsWritten(file);
+  const files = tuneRules(shipped, { ...tuning, externalUrl, isNeeded: config && ((rule) => canFire(rule, config)) });
+  await print(io, files, { ...flags, head: headOf(flags, externalUrl) + (config === undefined ? "" : SELECTED) });
+  return EXIT.fine;
+}
+
+const SELECTED =
+  "# It has only the rules that can fire with the configuration. Make it again when you turn a feature on.\n";
+
+async function print(
+  io: Io,
+  files: readonly RuleFile[],
+  { head, ...flags }: AlertsFlags & { readonly head: string },
+): Promise<void> {
   if (flags.json === true)
     io.exact(`${JSON.stringify(flags.list ? listedAlerts(files) : { groups: groupsOf(files) }, undefined, 2)}\n`);
   else if (flags.list) for (const line of listOf(files)) io.out(line);
@@ -54,12 +69,12 @@ export async function alerts({ io, env }: Pick<Cli, "io" | "env">, flags: Alerts
     await writeFiles(flags.out, files, head);
     io.out(`${files.flatMap(rulesOf).length} alerts in ${files.length} files written to ${flags.out}`);
   }
-  return EXIT.fine;
 }
 
-/** The output of `sealwatch alerts --url`. */
-export async function rulesText(externalUrl: string): Promise<string> {
-  return headOf({ speed: "1" }, externalUrl) + asOneFile(tuneRules(await shippedRuleFiles(), { externalUrl }));
+/** The output of `sealwatch alerts --url` with this configuration. */
+export async function rulesText(externalUrl: string, config: Usage): Promise<string> {
+  const files = tuneRules(await shippedRuleFiles(), { externalUrl, isNeeded: (rule) => canFire(rule, config) });
+  return headOf({ speed: "1" }, externalUrl) + SELECTED + asOneFile(files);
 }
 
 function readFlags({ set = [], speed, url }: AlertsFlags): { tuning: Tuning; mistakes: readonly string[] } {
@@ -109,18 +124,15 @@ function listOf(files: readonly RuleFile[]): readonly string[] {
 }
 
 /** The command that makes the same copy from a later version. */
-function headOf({ set = [], speed }: Pick<AlertsFlags, "set" | "speed">, externalUrl: string | undefined): string {
+function headOf(
+  { set = [], speed, all, config }: Pick<AlertsFlags, "set" | "speed" | "all" | "config">,
+  externalUrl: string | undefined,
+): string {
   const flags = set.map((setting) => `--set ${setting.replaceAll(/\s/gu, "")}`);
+  if (all === true) flags.push("--all");
+  else if (config !== undefined) flags.push(`--config ${/^[\w./-]+$/u.test(config) ? config : JSON.stringify(config)}`);
   if (externalUrl !== undefined) flags.push(`--url ${externalUrl.replaceAll(/\s/gu, "")}`);
   return `# Made by: ${["sealwatch alerts", ...flags, ...(speed === "1" ? [] : [`--speed ${speed}`])].join(" ")}\n`;
-}
-
-function asOneFile(files: readonly RuleFile[]): string {
-  return stringify({ groups: groupsOf(files) }, { lineWidth: 0 });
-}
-
-function groupsOf(files: readonly RuleFile[]): readonly unknown[] {
-  return files.flatMap(({ text }) => (parse(text) as { groups: readonly unknown[] }).groups);
 }
 
 async function writeFiles(folder: string, files: readonly RuleFile[], head: string): Promise<void> {

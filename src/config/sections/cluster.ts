@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { featureKeys } from "../../features/index.ts";
+import { ALERT_THRESHOLDS, type AlertThresholds } from "../../vocabulary/alert-thresholds.ts";
 import { DEFAULT_POD_SELECTOR } from "../../vocabulary/pod-selector.ts";
 import { Interval } from "../../runbook/schema.ts";
 import { Auth } from "./auth.ts";
@@ -118,6 +119,9 @@ const Node = z.strictObject({
   auditLog: NodeAuditLog.optional().describe("Its audit log, if sealwatch can read that as a file."),
 });
 
+/** A runbook's drills belong to no cluster. */
+const ThresholdName = z.enum(Object.keys(ALERT_THRESHOLDS) as (keyof AlertThresholds)[]).exclude(["drillIntervals"]);
+
 export const Cluster = z
   .strictObject({
     name: LowerCaseName.describe("Name that approvers type to confirm, and the value of the label `vault_cluster`."),
@@ -189,6 +193,10 @@ export const Cluster = z
       "Who holds key shares or recovery keys: names, or a group and how to reach it.",
     ),
     clients: Clients.optional().describe("What clients depend on: their address, PKI mounts and tokens, and canaries."),
+    thresholds: z
+      .partialRecord(ThresholdName, z.number().min(0))
+      .optional()
+      .describe("Thresholds of this cluster, in place of those in `thresholds`."),
     backups: z.array(Backup).default([]),
     restoreDrill: DrillSchedule.optional(),
   })

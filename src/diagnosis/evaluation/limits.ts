@@ -1,7 +1,7 @@
 /*
  * The thresholds of checks that are made in several places. A runbook's threshold is stricter than an alert's, because
- * whoever starts a runbook has noticed something or is about to take a node down. A test checks that the alert rules
- * use the `alert` values. The limits that users can tune are in vocabulary/alert-thresholds.ts.
+ * whoever starts a runbook has noticed something or is about to take a node down. The alerts' thresholds,
+ * which users can tune, are in vocabulary/alert-thresholds.ts.
  */
 
 /** Nodes report their time in whole seconds, so a smaller difference cannot be measured. */
@@ -21,8 +21,6 @@ export const SLOW_REQUEST_MS = {
    * to start.
    */
   runbook: 100,
-  /** For the mean over ten minutes. */
-  alert: 200,
   /** For our smallest audited read. If that read takes this long, it is waiting for a disk or a socket. */
   page: 1000,
 } as const;
@@ -30,7 +28,6 @@ export const SLOW_REQUEST_MS = {
 export const SLOW_WRITE_MS = {
   /** Twice etcd's rule for an adequate disk, which is 25 ms for the 99th percentile of a commit. */
   runbook: 50,
-  alert: 100,
   /** For a storage across the network, which may be an object store. */
   withoutRaft: 250,
 } as const;

@@ -12,7 +12,7 @@ import {
 import { KNOWN_INTERVALS, updateTiming, type Interval, type Timing } from "../latency/slowdown.ts";
 import { estimateWindow, LATENCY_METRICS, totalsOf } from "../latency/totals.ts";
 import { likeliestCause } from "../latency/verdict.ts";
-import { SLOW_AUDIT_WRITE_MS, SLOW_REQUEST_MS, SLOW_WRITE_MS } from "../evaluation/limits.ts";
+import type { AlertThresholds } from "../../vocabulary/alert-thresholds.ts";
 import type { NativeSample } from "../observation/reads.ts";
 
 /** What requests to all mounts wait for: the storage, and the audit devices. */
@@ -34,11 +34,9 @@ export type Latency = {
 };
 
 /** Each request writes two audit entries. */
-const NOTICEABLE_MS: Readonly<Record<Wait, number>> = {
-  write: SLOW_WRITE_MS.alert,
-  read: SLOW_WRITE_MS.alert,
-  audit: 2 * SLOW_AUDIT_WRITE_MS,
-};
+function noticeableMs(wait: Wait, { raftCommitSeconds, auditWriteSeconds }: AlertThresholds): number {
+  return 1000 * (wait === "audit" ? 2 * auditWriteSeconds : raftCommitSeconds);
+}
 
 /** The upper limit for a wait's first baseline. The leader's mean since its start may mostly reflect the fault. */
 const HEALTHY_MS: Readonly<Record<Wait, number>> = { write: 25, read: 25, audit: 10 };
@@ -70,13 +68,15 @@ export const latency = defineFact<Latency>({
       reads.nativeReusedFrom(),
     ]);
     const healthMs = probes.find(({ node }) => node.name === leader)?.healthMs;
-    return updateLatency(before?.value, { leader, samples, healthMs, readAt: reusedFrom ?? reads.observation.at });
+    const readAt = reusedFrom ?? reads.observation.at;
+    return updateLatency(before?.value, { leader, samples, healthMs, readAt, thresholds: reads.thresholds });
   },
 });
 
 type LatencyReading = Pick<Latency, "leader" | "readAt"> & {
   readonly samples: readonly NativeSample[];
   readonly healthMs: number | undefined;
+  readonly thresholds: AlertThresholds;
 };
 
 export function updateLatency(last: Latency | undefined, reading: LatencyReading): Latency {
@@ -92,6 +92,7 @@ export function updateLatency(last: Latency | undefined, reading: LatencyReading
     past: { before: new Map(), after, seconds: 0 },
     window: recent === undefined ? estimateWindow(samples, after) : { before, after, seconds: (readAt - from) / 1000 },
     span: { from, to: readAt, isEstimate: recent === undefined },
+    thresholds: reading.thresholds,
   };
   const now = {
     leader,
@@ -107,13 +108,17 @@ export function updateLatency(last: Latency | undefined, reading: LatencyReading
 /** `past` covers everything that the leader has counted, and `window` covers the growth since the last reading. */
 type Windows = Readonly<Record<"past" | "window", MetricsWindow>> & {
   readonly span: Pick<Interval, "from" | "to" | "isEstimate">;
+  readonly thresholds: AlertThresholds;
 };
 
-function updateWaits(last: Latency["waits"] | undefined, { past, window, span }: Windows): Latency["waits"] {
+function updateWaits(
+  last: Latency["waits"] | undefined,
+  { past, window, span, thresholds }: Windows,
+): Latency["waits"] {
   const [all, worked] = [metricsBetween(past), metricsBetween(window)];
   const update = (wait: Wait): Timing => {
     const first = { usualMs: Math.min(HEALTHY_MS[wait], averageMs(spentIn(all, wait))), intervals: KNOWN_INTERVALS };
-    const interval = { ...span, spent: spentIn(worked, wait), noticeableMs: NOTICEABLE_MS[wait] };
+    const interval = { ...span, spent: spentIn(worked, wait), noticeableMs: noticeableMs(wait, thresholds) };
     return updateTiming(withoutGap(last?.[wait], span) ?? first, interval);
   };
   return { write: update("write"), read: update("read"), audit: update("audit") };
@@ -128,7 +133,10 @@ function withoutGap(timing: Timing | undefined, { isEstimate }: Windows["span"])
   return isEstimate && timing !== undefined ? { usualMs: timing.usualMs, intervals: timing.intervals } : timing;
 }
 
-function updateRoutes(last: Latency["routes"] | undefined, { past, window, span }: Windows): Latency["routes"] {
+function updateRoutes(
+  last: Latency["routes"] | undefined,
+  { past, window, span, thresholds }: Windows,
+): Latency["routes"] {
   const routes = [...past.after.keys()].flatMap((name) => ROUTE.exec(name)?.groups?.["route"] ?? []);
   return Object.fromEntries(
     routes.map((route) => {
@@ -136,7 +144,11 @@ function updateRoutes(last: Latency["routes"] | undefined, { past, window, span 
       const all = spentOn(past, timer);
       const first = { usualMs: averageMs(all), intervals: all.count >= KNOWN_REQUESTS ? KNOWN_INTERVALS : 1 };
       const known = withoutGap(last?.[route], span);
-      const interval = { ...span, spent: spentOn(window, timer), noticeableMs: SLOW_REQUEST_MS.alert };
+      const interval = {
+        ...span,
+        spent: spentOn(window, timer),
+        noticeableMs: 1000 * thresholds.requestLatencySeconds,
+      };
       return [route, known === undefined ? first : updateTiming(known, interval)];
     }),
   );

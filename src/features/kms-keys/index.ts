@@ -33,6 +33,7 @@ declare module "../feature.ts" {
  * core's, because the runbook sealed-node needs it. Without this feature, it finds no key.
  */
 export const kmsKeys: Feature = {
+  enabledBy: ["clusters.*.kmsKeys"],
   keys: { cluster: CLUSTER_KEYS, testCluster: TEST_CLUSTER_KEYS, testChange: TEST_CHANGE_KEYS },
   optionalParts: [
     ["clusters", "*", "kmsKeys", "*"],

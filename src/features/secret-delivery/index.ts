@@ -33,6 +33,7 @@ const FIRST_WAIT_MS = 2500;
 
 /** Watches what brings secrets to pods: the Agent Injector, External Secrets and the Vault Secrets Operator. */
 export const secretDelivery: Feature = {
+  enabledBy: ["clusters.*.secretDelivery"],
   keys: { cluster: CLUSTER_KEYS, testChange: TEST_CHANGE_KEYS },
   optionalParts: [["clusters", "*", "secretDelivery"]],
   checkConfig: async ({ clusters }, dependencies) => {

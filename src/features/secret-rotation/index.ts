@@ -18,6 +18,7 @@ declare module "../feature.ts" {
 
 /** Watches the age of KV secrets. It reads only their metadata. */
 export const secretRotation: Feature = {
+  enabledBy: ["clusters.*.clients.secrets"],
   keys: { clients: CLIENTS_KEYS },
   optionalParts: [["clusters", "*", "clients", "secrets"]],
   checkConfig: async ({ clusters }) => {

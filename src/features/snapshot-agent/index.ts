@@ -8,6 +8,7 @@ import type { RetentionFlags } from "./snapshot-retention.ts";
  * `sealwatch snapshot save` read it too.
  */
 export const snapshotAgent: Feature = {
+  enabledBy: ["clusters.*.backups.*.take"],
   subsystem: {
     name: "snapshots",
     metrics: {

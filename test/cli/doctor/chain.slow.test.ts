@@ -88,7 +88,7 @@ describeWith(["prometheus", "alertmanager"], "doctor beside a real Prometheus an
       const { lines } = await doctor({ alertmanager, prometheus }, "--test-alert");
       expect(lines).toEqual([
         "ok prometheus: it scrapes sealwatch, and has the metrics of prod",
-        expect.stringMatching(/^ok prometheus: it has all \d+ alert rules$/u),
+        expect.stringMatching(/^ok prometheus: it has all \d+ alert rules that this configuration needs$/u),
         "ok prometheus: it is set to send alerts to 127.0.0.1:1",
         expect.stringMatching(/^ok silences/u),
         expect.stringMatching(/^ok alertmanager: it routes all \d+ alerts with a runbook to the receiver sealwatch$/u),

@@ -3,8 +3,9 @@ import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it } from "@jest/globals";
-import { parse } from "yaml";
+import { parse, stringify } from "yaml";
 import { rulesOf, shippedRuleFiles, type Rule } from "../../../src/alerting/rule-files.ts";
+import { CONFIGURATIONS, MINIMAL } from "../../app/rule-configurations.ts";
 import { helm } from "../../system/helm/helm.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
@@ -30,6 +31,18 @@ const others = (rules: readonly Rule[], name: string): readonly Rule[] => rules.
 describe("sealwatch alerts", () => {
   it("prints the shipped rules as one file", async () => {
     expect(await rulesWith()).toEqual(shipped);
+  });
+
+  it("prints at most 70 kB in short lines for a minimal configuration, and every rule with --all", async () => {
+    await using directory = await temporaryDirectory();
+    const file = join(directory.path, "sealwatch.yaml");
+    await writeFile(file, stringify(MINIMAL));
+
+    const [needed, all] = [await printed("--config", file), await printed("--config", file, "--all")];
+
+    expect(Buffer.byteLength(needed)).toBeLessThanOrEqual(70_000);
+    expect(rulesOf({ name: "all", text: all })).toHaveLength(shipped.length);
+    expect(all.match(/^.{201,}/gmu)).toBeNull();
   });
 
   it("changes a threshold and nothing else, and says how the file was made", async () => {
@@ -120,7 +133,7 @@ describeWith(["helm", "promtool"], "sealwatch alerts and the chart", () => {
       "--set",
       "config.externalUrl=https://tools.example.org/watch/",
       "--set-json",
-      `prometheusRule=${JSON.stringify({ enabled: true, thresholds, alerts })}`,
+      `prometheusRule=${JSON.stringify({ enabled: true, allRules: true, thresholds, alerts })}`,
     );
     const checked = await promisify(execFile)(requireBinary("promtool"), ["check", "rules", file]);
 
@@ -128,10 +141,23 @@ describeWith(["helm", "promtool"], "sealwatch alerts and the chart", () => {
     expect(checked.stdout).toContain(`SUCCESS`);
   });
 
+  it.each(CONFIGURATIONS)("choose the same rules for $name", async ({ config }) => {
+    await using directory = await temporaryDirectory();
+    const [file, values] = [join(directory.path, "sealwatch.yaml"), join(directory.path, "values.yaml")];
+    await writeFile(file, JSON.stringify(config));
+    await writeFile(values, JSON.stringify({ config, prometheusRule: { enabled: true } }));
+
+    const { stdout, stderr } = await chart("--values", values);
+
+    expect([stderr.match(/Error.*/su), parse(stdout)?.spec]).toEqual([null, parse(await printed("--config", file))]);
+  });
+
   it("take a fraction from helm's --set, which makes a string of it", async () => {
     const { stdout } = await chart("--set", "prometheusRule.enabled=true,prometheusRule.thresholds.leases=0.5");
 
-    expect(stdout).toContain(" 0.5 # threshold leases:");
+    expect(
+      named(rulesOf({ name: "chart", text: stringify(parse(stdout).spec) }), "VaultLeasesMany")?.thresholds,
+    ).toMatchObject([{ value: 0.5 }]);
   });
 
   it.each([
@@ -147,7 +173,10 @@ describeWith(["helm", "promtool"], "sealwatch alerts and the chart", () => {
 });
 
 describe("the links of sealwatch alerts", () => {
-  const linksIn = (text: string) => text.match(/runbook_url: .*/gu) ?? [];
+  const linksIn = (text: string) =>
+    (parse(text) as { groups: { rules: { annotations?: { runbook_url: string } }[] }[] }).groups.flatMap(({ rules }) =>
+      rules.flatMap(({ annotations }) => annotations?.runbook_url ?? []),
+    );
 
   it("begin with externalUrl, whatever else the configuration lacks, or with --url", async () => {
     await using directory = await temporaryDirectory();
@@ -159,7 +188,7 @@ describe("the links of sealwatch alerts", () => {
 
     expect(linksIn(configured)).toEqual(shipped.map(() => expect.stringMatching(/"https:..one.example.org\\?" /u)));
     expect(linksIn(typed)).toEqual(shipped.map(() => expect.stringContaining("https://two.example.org")));
-    expect(configured).toMatch(/^# Made by: sealwatch alerts --url https:..one.example.org\n/u);
+    expect(configured).toMatch(/^# Made by: sealwatch alerts --config \S+ --url https:..one.example.org\n/u);
   });
 
   it.each([

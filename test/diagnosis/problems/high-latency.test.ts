@@ -4,6 +4,7 @@ import { isAcuteProblem } from "../../../src/diagnosis/evaluation/acute.ts";
 import type { NativeSample } from "../../../src/diagnosis/observation/reads.ts";
 import { buildStatusView } from "../../../src/diagnosis/views/status-view.ts";
 import { deservesCard } from "../../../src/diagnosis/evaluation/urgency.ts";
+import { ALERT_THRESHOLDS } from "../../../src/vocabulary/alert-thresholds.ts";
 import { evaluateSketch, NOW } from "../cluster-state.ts";
 
 /** For each timer: how many operations run in a second, and how many milliseconds each takes. */
@@ -40,7 +41,7 @@ const SCRAPE_MS = 15_000;
 const times = (count: number, work: Work = {}): readonly Work[] => Array.from({ length: count }, () => work);
 
 /** Scrapes a leader after each of these intervals. sealwatch sees only the scrapes from index `watchedFrom` on. */
-function scrape(intervals: readonly Work[], watchedFrom = 0): readonly Latency[] {
+function scrape(intervals: readonly Work[], watchedFrom = 0, thresholds = ALERT_THRESHOLDS): readonly Latency[] {
   const totals = new Map<string, number>();
   const readings: Latency[] = [];
   for (const [index, differs] of intervals.entries()) {
@@ -52,7 +53,7 @@ function scrape(intervals: readonly Work[], watchedFrom = 0): readonly Latency[]
       if (count > 0) medians.push({ name: timer, labels: { quantile: "0.5" }, value: ms });
     }
     const samples = [...medians, ...[...totals].map(([name, value]) => ({ name, labels: {}, value }))];
-    const reading = { leader: "vault-0", samples, healthMs: 2, readAt: NOW + index * SCRAPE_MS };
+    const reading = { leader: "vault-0", samples, healthMs: 2, readAt: NOW + index * SCRAPE_MS, thresholds };
     if (index >= watchedFrom) readings.push(JSON.parse(JSON.stringify(updateLatency(readings.at(-1), reading))));
   }
   return readings;
@@ -142,4 +143,14 @@ describe("a read with a token that times out while the network is known to be sl
   it("is a blocked audit device once it has waited as long as for one", () => {
     expect(problemsWith("never").map(({ name }) => name)).toContain("audit-device-blocks");
   });
+});
+
+it.each([
+  { work: BACKEND, raised: { requestLatencySeconds: 1 } },
+  { work: AUDIT, raised: { auditWriteSeconds: 1 } },
+  { work: LEADER_DISK, raised: { raftCommitSeconds: 1, requestLatencySeconds: 1 } },
+])("finds no slowdown below the configured $raised", ({ work, raised }) => {
+  const readings = scrape([...times(8), ...times(8, work)], 0, { ...ALERT_THRESHOLDS, ...raised });
+
+  expect(readings.flatMap((latency) => evaluate(latency).problems)).toEqual([]);
 });

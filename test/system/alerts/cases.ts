@@ -73,7 +73,9 @@ export function promtoolCases(rule: Rule, example: Example, rulesFile: string): 
 }
 
 function fixtureOf({ alert, expr, for: wait, records }: Rule, example: Example): RuleFixture {
-  const code = [...records.map((record) => record.expr), expr].join("\n").replaceAll(/#.*/gu, "");
+  const code = [...records.filter(({ labels }) => labels === undefined).map((record) => record.expr), expr]
+    .join("\n")
+    .replaceAll(/#.*/gu, "");
   const secondsOf = (pattern: RegExp): number[] =>
     [...code.matchAll(pattern)].map(([, time = ""]) => (parseDuration(time) ?? 0) / 1000);
   const ranges = secondsOf(/\[(\w+)[\]:]/gu);

@@ -1,12 +1,13 @@
 import { readdir, readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "@jest/globals";
-import { SEVERITIES, THRESHOLD } from "../../../src/alerting/rule-files.ts";
+import { rulesOf, SEVERITIES, shippedRuleFiles } from "../../../src/alerting/rule-files.ts";
 import { metricsSections } from "../../../src/app/metric-sections.ts";
 import { fill } from "../../../src/diagnosis/evaluation/problem.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../../../src/exporter/registry.ts";
 import type { Runbook } from "../../../src/runbook/schema.ts";
+import { ALERT_THRESHOLDS } from "../../../src/vocabulary/alert-thresholds.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
 import { ALERTS, readGroups, readRules, readTests, SUBJECTS } from "./read-alerts.ts";
 
@@ -66,13 +67,19 @@ describe("the alerts", () => {
     });
   });
 
-  it("give a threshold one value and one sentence, wherever it is used", () => {
-    const marks = groups.flatMap((group) => group.rules).flatMap(({ expr }) => [...expr.matchAll(THRESHOLD)]);
+  it("read every threshold that the diagnosis does not apply for them, with the configuration's default", async () => {
+    const used = (await shippedRuleFiles()).flatMap(rulesOf).flatMap(({ thresholds }) => thresholds);
+    const { clientExpiryDays: _clients, kmsKeyExpiryDays: _keys, ...ofRules } = ALERT_THRESHOLDS;
 
-    expect(new Set(marks.map(([mark]) => mark)).size).toBe(new Set(marks.map(({ groups }) => groups?.["name"])).size);
-    expect(marks).toHaveLength(
-      groups.flatMap((group) => group.rules).flatMap(({ expr }) => expr.match(/#\s*threshold/gu) ?? []).length,
-    );
+    expect(Object.fromEntries(used.map(({ name, value }) => [name, value]))).toEqual(ofRules);
+  });
+
+  it("record each series once, and each threshold from the published one of its name", () => {
+    const records = groups.flatMap((group) => group.rules.filter((rule) => "record" in rule));
+
+    expect(new Set(records.map(({ record, labels }) => `${record} ${labels?.["name"]}`)).size).toBe(records.length);
+    for (const { labels, expr } of records.filter((each) => each.labels !== undefined))
+      expect(expr.match(/(?<=sealwatch_threshold\{name=")\w+/gu)).toEqual([labels?.["name"], labels?.["name"]]);
   });
 
   it("cover every problem that sealwatch finds", () => {

@@ -402,7 +402,7 @@ describeWith(["helm"], "the chart under the real helm", () => {
       full = await render("--values", FULL);
     });
 
-    it("prometheusRule.enabled brings every rule of alerts/, with externalUrl in its link", async () => {
+    it("prometheusRule.allRules brings every rule of alerts/, with externalUrl in its link", async () => {
       const files = Object.entries(await texts("alerts", ".rules.yaml")).sort(([left], [right]) =>
         left < right ? -1 : 1,
       );
@@ -413,7 +413,9 @@ describeWith(["helm"], "the chart under the real helm", () => {
       );
 
       expect(groups.length).toBeGreaterThan(0);
-      expect(full.one("PrometheusRule").spec.groups).toEqual(groups);
+      const release = await render("--values", FULL, "--set", "prometheusRule.allRules=true");
+
+      expect(release.one("PrometheusRule").spec.groups).toEqual(groups);
     });
 
     it("serviceMonitor.enabled makes Prometheus scrape the Service", () => {

@@ -12,7 +12,10 @@ import { root } from "./planted-tree.ts";
 
 const NAME = /\bsealwatch_[a-z0-9_]+/gu;
 
-const namesIn = (text: string): readonly string[] => [...new Set(text.match(NAME) ?? [])];
+/** The name of a recording rule is no series of the exporter. */
+const RECORDED = /\w+:sealwatch_\w+:\w+/gu;
+
+const namesIn = (text: string): readonly string[] => [...new Set(text.replaceAll(RECORDED, "").match(NAME) ?? [])];
 
 async function textsOf(folder: string, fits: (name: string) => boolean): Promise<readonly string[]> {
   const names = (await readdir(join(root, folder), { recursive: true })).filter(fits);
@@ -87,9 +90,12 @@ describe("the series of the exporter", () => {
     const texts = await Promise.all(files.map(async (file) => await readFile(join(root, file), "utf8")));
     const named = texts.flatMap(namesIn).filter((name) => !NOT_SERIES.has(name) && !name.endsWith("_"));
 
-    expect(named.filter((name) => !documented.has(name))).toEqual([]);
+    expect(named.filter((name) => !documented.has(name) && !REMOVED.has(name))).toEqual([]);
   });
 });
+
+/** The changelog announces their removal. */
+const REMOVED = new Set(["sealwatch_problem_advice_withheld"]);
 
 /** Labels and names of other things that begin alike. */
 const NOT_SERIES = new Set(["sealwatch_url", "sealwatch_slack_", "sealwatch_message"]);

@@ -1,6 +1,5 @@
 import { z } from "zod";
 import { createPrometheusClient, type PrometheusClient } from "../../../alerting/prometheus.ts";
-import { rulesOf, shippedRuleFiles } from "../../../alerting/rule-files.ts";
 import { systemClock } from "../../../app/system.ts";
 import type { Config } from "../../../config/schema.ts";
 import { isTimeout, toFailure, type Failure } from "../../../lib/failure.ts";
@@ -8,6 +7,7 @@ import { plain } from "../../../lib/plain-text.ts";
 import { redact } from "../../../lib/secret.ts";
 import type { Env } from "../../settings.ts";
 import { failed, notChecked, ok, problem, someOf, warning, type Verdict } from "../../verdict.ts";
+import { ELSEWHERE, evaluateRules, evaluateThresholds, THRESHOLDS_QUERY } from "./rules.ts";
 
 /** A shared Prometheus lists thousands of targets and rules. */
 const MAX_BYTES = 32 * 1024 * 1024;
@@ -24,15 +24,17 @@ const Shown = z
 
 const Target = z.object({ scrapePool: Shown, scrapeUrl: z.string(), health: z.string(), lastError: Shown });
 const Targets = z.object({ activeTargets: z.array(Target) });
-const Rules = z.object({
-  groups: z.array(z.object({ rules: z.array(z.object({ name: z.string(), lastError: Shown })) })).nullable(),
-});
+const Rules = z
+  .object({
+    groups: z.array(z.object({ rules: z.array(z.object({ name: z.string(), lastError: Shown })) })).nullable(),
+  })
+  .transform(({ groups }) => (groups ?? []).flatMap(({ rules }) => rules));
 const Alertmanagers = z.object({ activeAlertmanagers: z.array(z.object({ url: z.string() })) });
 const Runtime = z.object({ lastConfigTime: z.string().transform(Date.parse) });
 
 type Options = { readonly env: Env; readonly clusters: readonly string[] };
 
-/** Checks that Prometheus responds, scrapes sealwatch, has its rules, and sends to an Alertmanager. */
+/** Checks that Prometheus responds, scrapes sealwatch, has its rules and thresholds, and sends to an Alertmanager. */
 export async function checkPrometheus(config: Config, { env, clusters }: Options): Promise<readonly Verdict[]> {
   const { prometheus } = config;
   if (prometheus === undefined) return [];
@@ -44,11 +46,12 @@ export async function checkPrometheus(config: Config, { env, clusters }: Options
     const skipped: Failure[] = [];
     const skip = (error: unknown): undefined => void skipped.push(toFailure(error));
     // Thanos, Mimir and VictoriaMetrics lack some of these.
-    const [runtime, sending, rules, targets] = await Promise.all([
+    const [runtime, sending, rules, targets, applied] = await Promise.all([
       client.read("status/runtimeinfo", Runtime).catch(skip),
       client.read("alertmanagers", Alertmanagers).catch(skip),
-      client.read("rules?type=alert&exclude_alerts=true", Rules).catch((error: unknown) => toFailure(error)),
+      client.read("rules?exclude_alerts=true", Rules).catch((error: unknown) => toFailure(error)),
       seen.length === 0 ? readOurTargets(client, config) : [],
+      client.query(THRESHOLDS_QUERY, new AbortController()),
     ]);
     const isSettling = hasJustLoaded(runtime);
     const isAlerting = config.alertmanager !== undefined;
@@ -57,13 +60,13 @@ export async function checkPrometheus(config: Config, { env, clusters }: Options
     const scrape = seen.length === 0 ? evaluateTargets(targets, isSettling) : evaluateClusters(seen, clusters);
     const timeout = skipped.find(isTimeout);
     if (timeout !== undefined) return [scrape, notChecked("rules and Alertmanagers", timeout)];
-    const loaded =
-      "reason" in rules ? evaluateUnlisted(rules) : await evaluateRules(rules, { isAlerting, isEvaluator });
+    const loaded = "reason" in rules ? evaluateUnlisted(rules) : await evaluateRules(rules, config, isEvaluator);
     // Right after a start, the scrape's finding already says to wait.
     const isReported = isSettling && scrape.level !== "ok" && sending?.activeAlertmanagers.length === 0;
     return [
       scrape,
       loaded,
+      ...evaluateThresholds(applied, config, clusters),
       ...(isAlerting && isEvaluator && !isReported ? [evaluateAlertmanagers(sending, isSettling)] : []),
     ];
   } catch (error) {
@@ -120,36 +123,11 @@ function evaluateTargets(targets: readonly z.infer<typeof Target>[] | undefined,
   );
 }
 
-const ELSEWHERE = "rules not checked: this server lists none of sealwatch's, and another may evaluate them";
-
 function evaluateUnlisted({ reason, message }: Failure): Verdict {
   if (isTimeout({ reason })) return notChecked("rules", { message });
   return reason === "not-found"
     ? ok(ELSEWHERE)
     : warning(`rules not checked: ${message}`, "let sealwatch read /api/v1/rules");
-}
-
-async function evaluateRules(
-  { groups }: z.infer<typeof Rules>,
-  { isAlerting, isEvaluator }: { readonly isAlerting: boolean; readonly isEvaluator: boolean },
-): Promise<Verdict> {
-  const shipped = new Set((await shippedRuleFiles()).flatMap(rulesOf).map(({ alert }) => alert));
-  const loaded = (groups ?? []).flatMap(({ rules }) => rules).filter(({ name }) => shipped.has(name));
-  if (loaded.length === 0 && !isEvaluator) return ok(ELSEWHERE);
-  if (loaded.length === 0) {
-    const fix = "add the output of `sealwatch alerts` to its rule_files, or set prometheusRule.enabled in the chart";
-    return (isAlerting ? problem : warning)("it has none of sealwatch's alert rules", fix);
-  }
-  const failing = loaded.filter(({ lastError }) => lastError !== "");
-  if (failing.length > 0)
-    return problem(
-      `it cannot evaluate ${someOf(failing.map(({ name }) => name))}: ${failing[0]?.lastError}`,
-      "see its page /rules; these alerts cannot fire",
-    );
-  // A team may leave rules out on purpose.
-  const missing = [...shipped].filter((alert) => !loaded.some(({ name }) => name === alert));
-  if (missing.length === 0) return ok(`it has all ${shipped.size} alert rules`);
-  return ok(`it has ${shipped.size - missing.length} of ${shipped.size} alert rules, without ${someOf(missing)}`);
 }
 
 function evaluateAlertmanagers({ activeAlertmanagers }: z.infer<typeof Alertmanagers>, isSettling: boolean): Verdict {

@@ -1,7 +1,8 @@
 import { routesOf, type Routing } from "../../../alerting/routing.ts";
 import { rulesOf, shippedRuleFiles, type Rule, type Severity } from "../../../alerting/rule-files.ts";
+import { canFire, type Usage } from "../../../app/rule-needs.ts";
 import { stripTemplate } from "../../../alerting/strip-template.ts";
-import { ALERTMANAGER_FILE, RULES_FILE } from "../file-names.ts";
+import { ALERTMANAGER_FILE } from "../file-names.ts";
 import type { Plan } from "../plan.ts";
 import type { NewFile } from "../write-files.ts";
 import { bullets, code, codes, table } from "./markdown.ts";
@@ -10,17 +11,13 @@ import { parseWrittenRouting } from "./routing.ts";
 /** `receivers` leaves out sealwatch's own, and is undefined if the routes are not known. */
 type RoutedRule = Rule & { readonly receivers: readonly string[] | undefined };
 
-/**
- * The review's sections on which alerts page and which open a ticket, from the rules and routes in `files`. With Helm,
- * `files` has no rules, so the shipped rules are used, as the chart does.
- */
-export async function alertSections(plan: Plan, files: readonly NewFile[]): Promise<readonly string[]> {
-  const written = files.find(({ path }) => path === `prometheus/${RULES_FILE}`);
-  const ruleFiles = written === undefined ? await shippedRuleFiles() : [{ name: written.path, text: written.text }];
+/** The review's sections on which alerts page and which open a ticket, from the rules and the routes in `files`. */
+export async function alertSections(plan: Plan, config: Usage, files: readonly NewFile[]): Promise<readonly string[]> {
   const routes = files.find(({ path }) => path === ALERTMANAGER_FILE);
   const routing = routes && parseWrittenRouting(routes.text);
-  const rules = ruleFiles
+  const rules = (await shippedRuleFiles())
     .flatMap(rulesOf)
+    .filter((rule) => canFire(rule, config))
     .map((rule) => ({ ...rule, receivers: routing && receiversOf(rule, routing, plan.name) }))
     .toSorted((left, right) => (left.alert < right.alert ? -1 : 1));
   const withSeverity = (severity: Severity) => rules.filter(({ labels }) => labels.severity === severity);
@@ -34,12 +31,14 @@ export async function alertSections(plan: Plan, files: readonly NewFile[]): Prom
   ]);
   return [
     `## What pages: ${pages.length} alerts`,
-    `${destination(pages)} An alert about something that you do not use stays quiet.`,
+    destination(pages),
     table(["Alert", "After", "What it means"], pageRows),
     `## What only opens a ticket: ${tickets.length} alerts`,
     destination(tickets),
     bullets(byTopic(tickets)),
-    `For information only: ${codes(notes.map(({ alert }) => alert))}. ${destination(notes)}`,
+    ...(notes.length === 0
+      ? []
+      : [`For information only: ${codes(notes.map(({ alert }) => alert))}. ${destination(notes)}`]),
   ];
 }
 

@@ -16,7 +16,7 @@ export async function reviewPage(plan: Plan, settings: Settings, files: readonly
     `# sealwatch for ${plan.name}: what you approve`,
     "`sealwatch init` made this page from the files beside it. The page does not follow later edits of those files.",
     bullets(overview(plan, settings.config, files)),
-    ...(await alertSections(plan, files)),
+    ...(await alertSections(plan, settings.config, files)),
     ...rightsSections(settings),
     "## What goes to Slack",
     slackSection(settings.config),
