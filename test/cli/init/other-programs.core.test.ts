@@ -189,7 +189,9 @@ describeWith(["helm", "openssl"], "what init writes for Helm", () => {
       const [review, values] = await filesOf(plan, { config, ...(await loadRunbooks({ config })) }, flags);
 
       const chart = await render(parse(values.text));
-      const rules = chart.of("PrometheusRule").flatMap(({ spec }) => spec.groups.flatMap((group) => group.rules));
+      const rules = chart
+        .of("PrometheusRule")
+        .flatMap(({ spec }) => spec.groups.flatMap((group) => group.rules.filter((rule) => "alert" in rule)));
       expect(review.text.match(/(?<=^\| `)(?:Vault|Sealwatch)\w+/gmu)).toEqual(
         rules
           .flatMap(({ alert, labels }): string[] => (labels.severity === "critical" ? [alert] : []))

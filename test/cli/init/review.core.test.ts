@@ -40,7 +40,9 @@ function policiesOf(script: string) {
 describe("the review page", () => {
   it("has a line for each page of the written rules, and names every other alert once", async () => {
     const { files, page } = await written(TWO);
-    const rules = parse(files["prometheus/sealwatch.rules.yaml"]).groups.flatMap((group) => group.rules);
+    const rules = parse(files["prometheus/sealwatch.rules.yaml"]).groups.flatMap((group) =>
+      group.rules.filter((rule) => "alert" in rule),
+    );
     const named = (isPage: boolean) =>
       rules.flatMap(({ alert, labels }) => ((labels.severity === "critical") === isPage ? alert : [])).sort();
 
@@ -162,14 +164,16 @@ receivers:
     await writeFile(join(fixture.home, "own.yml"), OWN);
     await fixture.init([...TWO, "--alertmanager-config", join(fixture.home, "own.yml")]);
     const files = await fixture.files();
-    const rules = parse(files["prometheus/sealwatch.rules.yaml"]).groups.flatMap((group) => group.rules);
+    const rules = parse(files["prometheus/sealwatch.rules.yaml"]).groups.flatMap((group) =>
+      group.rules.filter((rule) => "alert" in rule),
+    );
     const file = `--config.file=${join(fixture.out, "alertmanager/alertmanager.yml")}`;
 
     for (const [name, title] of [
       ["VaultNodeSealed", "What pages"],
       ["SealwatchDown", "What pages"],
       ["VaultBackupStale", "What only"],
-      ["VaultDiskLow", "What only"],
+      ["VaultLeasesMany", "What only"],
     ]) {
       const { labels } = rules.find(({ alert }) => alert === name);
       const given = Object.entries({ ...labels, alertname: name, vault_cluster: "prod" }).map((pair) => pair.join("="));

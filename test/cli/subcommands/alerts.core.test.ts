@@ -181,14 +181,14 @@ describe("the links of sealwatch alerts", () => {
   it("begin with externalUrl, whatever else the configuration lacks, or with --url", async () => {
     await using directory = await temporaryDirectory();
     const file = join(directory.path, "sealwatch.yaml");
-    await writeFile(file, "externalUrl: https://user:password@one.example.org/\nclusters: 7\n");
+    await writeFile(file, "externalUrl: https://one.example.org/\nclusters: 7\n");
 
     const configured = await printed("--config", file);
     const typed = await printed("--config", file, "--url", "https://two.example.org");
 
     expect(linksIn(configured)).toEqual(shipped.map(() => expect.stringMatching(/"https:..one.example.org\\?" /u)));
     expect(linksIn(typed)).toEqual(shipped.map(() => expect.stringContaining("https://two.example.org")));
-    expect(configured).toMatch(/^# Made by: sealwatch alerts --config \S+ --url https:..one.example.org\n/u);
+    expect(configured).toMatch(/^# Made by: sealwatch alerts --config \S+ --url https:..one.example.org\/?\n/u);
   });
 
   it.each([

@@ -97,7 +97,9 @@ describeWith(["helm"], "what the chart adds on request", () => {
     });
 
     it("gives every alert the label `namespace`, without which the operator's route matches none", () => {
-      const rules = specOf(full, "PrometheusRule").groups.flatMap((group) => group.rules);
+      const rules = specOf(full, "PrometheusRule").groups.flatMap((group) =>
+        group.rules.filter((rule) => "alert" in rule),
+      );
 
       expect(new Set(rules.map(({ labels }) => `${labels["namespace"]} ${labels["team"]}`))).toEqual(
         new Set(["watch platform"]),

@@ -406,11 +406,10 @@ describeWith(["helm"], "the chart under the real helm", () => {
       const files = Object.entries(await texts("alerts", ".rules.yaml")).sort(([left], [right]) =>
         left < right ? -1 : 1,
       );
-      const base = String.raw`{{ or $externalLabels.sealwatch_url \"https://sealwatch.example.org\" }}`;
-      const groups = files.flatMap(
-        ([, text]) =>
-          (parse(text.replaceAll("{{ $externalLabels.sealwatch_url }}", base)) as { groups: unknown[] }).groups,
-      );
+      const base = '{{ or $externalLabels.sealwatch_url "https://sealwatch.example.org" }}';
+      const withBase = (_: unknown, value: unknown) =>
+        typeof value === "string" ? value.replace("{{ $externalLabels.sealwatch_url }}", () => base) : value;
+      const groups = files.flatMap(([, text]) => (parse(text, withBase) as { groups: unknown[] }).groups);
 
       expect(groups.length).toBeGreaterThan(0);
       const release = await render("--values", FULL, "--set", "prometheusRule.allRules=true");
