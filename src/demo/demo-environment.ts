@@ -29,7 +29,7 @@ import { createDemoDirectory } from "./demo-directory.ts";
 import { createFaults } from "./faults.ts";
 import { PERSON_HEADER, startPageServer, WEB_PATH } from "./page-server.ts";
 import { readPageState } from "./page-state.ts";
-import { startSlackStandIn, type SlackStandIn } from "./slack/stand-in.ts";
+import { startDemoSlack, type DemoSlack } from "./slack/stand-in.ts";
 
 export const PEOPLE = { alice: "U0ALICE", bob: "U0BOB", carol: "U0CAROL", dave: "U0DAVE" } as const;
 
@@ -37,7 +37,7 @@ export const PEOPLE = { alice: "U0ALICE", bob: "U0BOB", carol: "U0CAROL", dave: 
 export type DemoEnvironment = AsyncDisposable & {
   readonly app: ReadyApp;
   readonly cluster: DemoCluster;
-  readonly slack: SlackStandIn;
+  readonly slack: DemoSlack;
   readonly configFile: string;
   /** The page with the chat and the faults. */
   readonly pageUrl: string;
@@ -110,8 +110,8 @@ export async function startDemoEnvironment(options: DemoSetup): Promise<DemoEnvi
   }
 }
 
-async function startChat(secrets: { readonly SLACK_BOT: string; readonly SLACK_APP: string }): Promise<SlackStandIn> {
-  return await startSlackStandIn({
+async function startChat(secrets: { readonly SLACK_BOT: string; readonly SLACK_APP: string }): Promise<DemoSlack> {
+  return await startDemoSlack({
     users: Object.entries(PEOPLE).map(([name, id]) => ({ id, name })),
     channel: { id: "C0VAULT", name: "vault" },
     botToken: secrets.SLACK_BOT,
@@ -132,7 +132,7 @@ type DemoConfigInputs = {
   readonly directory: string;
   readonly cluster: DemoCluster;
   readonly second: SimulatedCluster;
-  readonly slack: SlackStandIn;
+  readonly slack: DemoSlack;
   readonly port: number;
   readonly externalUrl: string;
 };

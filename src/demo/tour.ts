@@ -4,8 +4,9 @@ import { numbered, ACTIONS, BLOCKS, VIEWS } from "../slack/ids.ts";
 import { CLUSTER, loseTlsKey } from "./demo-cluster.ts";
 import { PEOPLE, type DemoEnvironment } from "./demo-environment.ts";
 import { WEB_PATH } from "./page-server.ts";
-import type { StandInMessage } from "./slack/workspace.ts";
+import { viewsOf, type StandInMessage } from "./slack/workspace.ts";
 import { createTourReporter, type Output, type TourReporter } from "./tour-reporter.ts";
+import { waitFor } from "./wait-for.ts";
 
 /** Plays one night of faults. Throws at the first step that is not observed. */
 export async function runTour(demo: DemoEnvironment, io: Output): Promise<void> {
@@ -174,7 +175,7 @@ async function openRunbook(demo: DemoEnvironment, reporter: TourReporter, card: 
 async function refusedStarter(demo: DemoEnvironment, reporter: TourReporter, gate: StandInMessage): Promise<void> {
   const alice = demo.slack.as(PEOPLE.alice);
   await alice.click(gate.ts, ACTIONS.confirmGate);
-  await demo.slack.waitForView(PEOPLE.alice, VIEWS.confirmGate);
+  await waitForGateModal(demo, PEOPLE.alice);
   const response = await alice.submit(VIEWS.confirmGate, { [BLOCKS.phrase]: CLUSTER });
   await reporter.see("alice, who started the run, may not approve it", async () =>
     response.outcome === "errors" ? true : undefined,
@@ -186,7 +187,7 @@ async function refusedStarter(demo: DemoEnvironment, reporter: TourReporter, gat
 async function wrongPhrase(demo: DemoEnvironment, reporter: TourReporter, gate: StandInMessage): Promise<void> {
   const bob = demo.slack.as(PEOPLE.bob);
   await bob.click(gate.ts, ACTIONS.confirmGate);
-  await demo.slack.waitForView(PEOPLE.bob, VIEWS.confirmGate);
+  await waitForGateModal(demo, PEOPLE.bob);
   const response = await bob.submit(VIEWS.confirmGate, { [BLOCKS.phrase]: "stage" });
   await reporter.see("bob types another cluster's name and is refused", async () =>
     response.outcome === "errors" ? true : undefined,
@@ -201,10 +202,16 @@ async function approve(
 ): Promise<void> {
   const hands = demo.slack.as(PEOPLE[person]);
   await hands.click(gate.ts, ACTIONS.confirmGate);
-  await demo.slack.waitForView(PEOPLE[person], VIEWS.confirmGate);
+  await waitForGateModal(demo, PEOPLE[person]);
   await hands.submit(VIEWS.confirmGate, { [BLOCKS.phrase]: CLUSTER });
   await reporter.run(`${person} types "${CLUSTER}" and approves`, runId, ({ run }) =>
     run.gates.some((record) => record.gate.votes.some((vote) => vote.by.name === person)),
+  );
+}
+
+async function waitForGateModal({ slack }: DemoEnvironment, userId: string): Promise<void> {
+  await waitFor("the gate's modal", async () =>
+    viewsOf(slack.workspace, userId).find(({ view }) => view["callback_id"] === VIEWS.confirmGate),
   );
 }
 

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { startSlackStandIn } from "../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn } from "../support/slack/stand-in.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { call } from "./captured-io.ts";
 

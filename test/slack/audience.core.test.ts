@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { SlackStandInOptions } from "../../src/demo/slack/stand-in.ts";
+import type { SlackStandInOptions } from "../support/slack/stand-in.ts";
 import { alertActionSelector } from "../../src/diagnosis/advice/alert-action.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { Secret } from "../../src/lib/secret.ts";

@@ -1,4 +1,4 @@
-import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../support/slack/stand-in.ts";
 import { withoutLogs } from "../../src/diagnosis/logs/without-logs.ts";
 import type { LogFacts, Logger } from "../../src/lib/logger.ts";
 import { Secret } from "../../src/lib/secret.ts";

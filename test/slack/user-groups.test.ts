@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
-import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../src/demo/slack/stand-in.ts";
-import type { Fault } from "../../src/demo/slack/web-api.ts";
+import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../support/slack/stand-in.ts";
+import type { Fault } from "../support/slack/faults.ts";
 import type { StandInUser } from "../../src/demo/slack/workspace.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import type { SlackDirectory } from "../../src/people/access/sources.ts";

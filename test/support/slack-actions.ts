@@ -1,5 +1,5 @@
 import type { ReadyApp } from "../../src/app/app.ts";
-import type { SlackStandIn } from "../../src/demo/slack/stand-in.ts";
+import type { SlackStandIn } from "./slack/stand-in.ts";
 import type { StandInMessage } from "../../src/demo/slack/workspace.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";

@@ -7,39 +7,12 @@ import type { Workspace } from "./workspace.ts";
 
 type RouterDependencies = { readonly api: WebApi; readonly people: PeopleContext };
 
-export type Router = {
-  readonly handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
-  /** While on, cuts every request of the app. The page stays reachable. */
-  readonly refuse: (on: boolean) => void;
-};
-
-export function createRouter(parts: RouterDependencies): Router {
-  let refusing = false;
-  return {
-    refuse: (on) => {
-      refusing = on;
-    },
-    handle: async (request, response) => {
-      if (refusing && isFromApp(request)) request.socket.destroy();
-      else await route(parts, request, response);
-    },
-  };
-}
-
-function pathOf(request: IncomingMessage): string {
-  return new URL(request.url ?? "/", "http://stand-in").pathname;
-}
-
-function isFromApp(request: IncomingMessage): boolean {
-  return /^\/(?:api|response|upload)\//u.test(pathOf(request));
-}
-
-async function route(
+export async function route(
   { api, people }: RouterDependencies,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const path = pathOf(request);
+  const path = new URL(request.url ?? "/", "http://stand-in").pathname;
   const isPost = request.method === "POST";
   try {
     if (path.startsWith("/api/") && isPost) return await handleWebApi(api, request, response);

@@ -15,51 +15,23 @@ export type WebApi = {
   /** The valid tokens. */
   readonly tokens: ReadonlyMap<string, TokenKind>;
   readonly rates: RateLimiter;
-  readonly faults: Faults;
 };
-
-/**
- * A fault for the next call of a method. An HTTP status or a Slack error: the call has no effect. `after-effect`: it
- * takes effect, but the response is a 500. `drop-after-effect`: it takes effect, and the connection breaks before the
- * response. `silent`: no effect, and no response ever.
- */
-export type Fault =
-  | { readonly status: number; readonly retryAfter?: number }
-  | { readonly error: string }
-  | "after-effect"
-  | "drop-after-effect"
-  | "silent";
-
-/** A queue of faults for each method. */
-type Faults = {
-  readonly failNext: (method: string, fault: Fault) => void;
-  readonly take: (method: string) => Fault | undefined;
-};
-
-export function createFaults(): Faults {
-  const waiting = new Map<string, Fault[]>();
-  return {
-    failNext: (method, fault) => {
-      waiting.getOrInsert(method, []).push(fault);
-    },
-    take: (method) => waiting.get(method)?.shift(),
-  };
-}
 
 type Call = { readonly method: string; readonly args: JsonObject; readonly token: string };
-type ApiResponse = { readonly status: number; readonly body: JsonObject; readonly retryAfter?: number };
+export type ApiResponse = { readonly status: number; readonly body: JsonObject; readonly retryAfter?: number };
 
-/** Applies, in this order: an injected fault, the rate limit, the token, the scope, the method. */
 export async function handleWebApi(api: WebApi, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const call = await receiveCall(api, request);
+  const result = responseTo(api, call);
+  recordCall(api, call, result);
+  sendResponse(api, response, result);
+}
+
+export async function receiveCall({ context }: WebApi, request: IncomingMessage): Promise<Call> {
   const call = readCall(request, await readBody(request));
   const { token: _token, ...recordedArgs } = call.args;
-  api.context.workspace.payloads.push({ via: call.method, body: recordedArgs });
-  const fault = api.faults.take(call.method);
-  if (fault === "silent") return;
-  const result = responseTo(api, call, fault);
-  record(api, call, result);
-  if (fault === "drop-after-effect") return void response.destroy();
-  send(api, response, result);
+  context.workspace.payloads.push({ via: call.method, body: recordedArgs });
+  return call;
 }
 
 function readCall(request: IncomingMessage, body: Buffer): Call {
@@ -69,18 +41,11 @@ function readCall(request: IncomingMessage, body: Buffer): Call {
   return { method, args, token };
 }
 
-function responseTo(api: WebApi, call: Call, fault: Fault | undefined): ApiResponse {
-  if (fault !== undefined && typeof fault !== "string") return failWith(fault);
-  const wait = api.rates.count(call.method, textAt(call.args, "channel"));
-  if (wait !== undefined) return failWith({ status: 429, retryAfter: wait });
-  const body = callMethod(api, call);
-  return fault === "after-effect" ? failWith({ status: 500 }) : { status: 200, body };
-}
-
-function failWith(fault: Exclude<Fault, string>): ApiResponse {
-  if ("error" in fault) return { status: 200, body: refuse(fault.error) };
-  if (fault.status === 429) return { status: 429, body: refuse("ratelimited"), retryAfter: fault.retryAfter ?? 1 };
-  return { status: fault.status, body: refuse("internal_error") };
+/** Applies, in this order: the rate limit, the token, the scope, the method. */
+export function responseTo(api: WebApi, call: Call): ApiResponse {
+  const retryAfter = api.rates.count(call.method, textAt(call.args, "channel"));
+  if (retryAfter !== undefined) return { status: 429, body: refuse("ratelimited"), retryAfter };
+  return { status: 200, body: callMethod(api, call) };
 }
 
 function callMethod({ context, tokens }: WebApi, { method: name, args, token }: Call): JsonObject {
@@ -101,7 +66,7 @@ function tokensOf(method: string): readonly TokenKind[] {
   return method === "chat.delete" || method === "auth.test" ? ["bot", "user"] : ["bot"];
 }
 
-function record({ context }: WebApi, { method, args }: Call, { status, body }: ApiResponse): void {
+export function recordCall({ context }: WebApi, { method, args }: Call, { status, body }: ApiResponse): void {
   const { workspace } = context;
   const channel = textAt(args, "channel") ?? textAt(args, "channel_id");
   workspace.calls.push({
@@ -114,7 +79,11 @@ function record({ context }: WebApi, { method, args }: Call, { status, body }: A
   workspace.changed();
 }
 
-function send({ context }: WebApi, response: ServerResponse, { status, body, retryAfter }: ApiResponse): void {
+export function sendResponse(
+  { context }: WebApi,
+  response: ServerResponse,
+  { status, body, retryAfter }: ApiResponse,
+): void {
   if (retryAfter !== undefined) response.setHeader("retry-after", String(retryAfter));
   response
     .writeHead(status, {

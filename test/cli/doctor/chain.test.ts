@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { systemClock } from "../../../src/app/system.ts";
 import { checkAlertChain } from "../../../src/cli/doctor/chain/check-chain.ts";
 import { Config } from "../../../src/config/schema.ts";
-import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn } from "../../support/slack/stand-in.ts";
 import { startIssuer } from "../../people/identity/issuer.ts";
 import { json, startRawServer } from "../../vault/raw-server.ts";
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { terminalUser } from "../../../src/app/system.ts";
 import { createIdentify } from "../../../src/cli/run/run-terminal.ts";
-import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn } from "../../support/slack/stand-in.ts";
 import type { Actor } from "../../../src/people/access/person.ts";
 import { loadSettings } from "../../app/load-settings.ts";
 import { AUDIENCE, startIssuer, type Issuer, type TokenParts } from "../../people/identity/issuer.ts";

@@ -1,5 +1,5 @@
 import { WebSocket } from "ws";
-import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../support/slack/stand-in.ts";
 
 /** Made-up tokens. */
 export const TOKENS = { botToken: "xoxb-made-up", appToken: "xapp-made-up", userToken: "xoxp-made-up" };

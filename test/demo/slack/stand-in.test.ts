@@ -1,7 +1,7 @@
 import { createHmac } from "node:crypto";
 import { describe, expect, it } from "@jest/globals";
 import { WebSocket } from "ws";
-import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn, type SlackStandIn } from "../../support/slack/stand-in.ts";
 
 const TOKENS = { botToken: "xoxb-made-up", appToken: "xapp-made-up" };
 const CHANNEL = { id: "C1", name: "ops" };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../support/slack/stand-in.ts";
 
 const TOKEN = "xoxb-made-up";
 

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, it, jest } from "@jest/globals";
 import { systemClock } from "../../../src/app/system.ts";
-import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn } from "../../support/slack/stand-in.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { formatIsoTime } from "../../../src/lib/iso-time.ts";
 import { BUTTONS } from "../../../src/slack/actions/registry.ts";

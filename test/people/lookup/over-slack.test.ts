@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { slackApprovers } from "../../../src/app/open-slack.ts";
 import { Access } from "../../../src/config/sections/access.ts";
-import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../support/slack/stand-in.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import { createFreshSlackDirectory } from "../../../src/people/identity/slack-cache.ts";
 import { createPeople, type People } from "../../../src/people/lookup/people.ts";

@@ -1,4 +1,4 @@
-import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn, type SlackStandIn } from "../../support/slack/stand-in.ts";
 import type { Chart } from "../../../src/lib/chart.ts";
 import type { LogFacts, Logger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn, type SlackStandIn } from "../../support/slack/stand-in.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import { textContent } from "../../../src/slack/render/content.ts";

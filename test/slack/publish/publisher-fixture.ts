@@ -1,5 +1,5 @@
 import { alertActionSelector } from "../../../src/diagnosis/advice/alert-action.ts";
-import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn, type SlackStandIn, type SlackStandInOptions } from "../../support/slack/stand-in.ts";
 import type { Timestamp } from "../../../src/lib/clock.ts";
 import type { LogFacts, Logger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import * as fc from "fast-check";
 import { alertId } from "../../../src/alerting/records/read-alerts.ts";
-import type { Fault } from "../../../src/demo/slack/web-api.ts";
+import type { Fault } from "../../support/slack/faults.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { KEYS } from "../../../src/slack/ids.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { Fault } from "../../../src/demo/slack/web-api.ts";
+import type { Fault } from "../../support/slack/faults.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
 import { alertGroup, noted, finished, gateOpened, started, T0 } from "../timeline.ts";
 import { buttonsOf, byKey, textOf } from "../fixture.ts";

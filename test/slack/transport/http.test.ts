@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { App } from "@slack/bolt";
-import { signBody } from "../../../src/demo/slack/delivery/http-mode.ts";
+import { signBody } from "../../support/slack/http-mode.ts";
 import { commandBody, NOW, openSite, payloadBody, SIGNING_SECRET, type Site } from "./serve.ts";
 
 const seconds = (ms: number): number => Math.floor(ms / 1000);

@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { App } from "@slack/bolt";
-import { signBody } from "../../../src/demo/slack/delivery/http-mode.ts";
+import { signBody } from "../../support/slack/http-mode.ts";
 import { silentLogger, type Logger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import type { Interaction, SlackObserver, SlackRefusal } from "../../../src/slack/observer.ts";

@@ -4,7 +4,7 @@ import { Document } from "yaml";
 import type { Settings } from "../../../src/app/load-settings.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { policyText } from "../../../src/cli/subcommands/policy.ts";
-import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn, type SlackStandIn } from "../slack/stand-in.ts";
 import type { StandInUserGroup } from "../../../src/demo/slack/workspace.ts";
 import { copyRunbooks } from "../copy-runbooks.ts";
 import { ACCESS, USERS } from "../slack-people.ts";

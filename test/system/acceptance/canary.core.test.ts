@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { systemClock } from "../../../src/app/system.ts";
-import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn } from "../../support/slack/stand-in.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";

@@ -8,6 +8,7 @@ import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
 import { recoveryTitle, shippedLabel, shippedTitle } from "../../support/shipped-wording.ts";
 import { pattern } from "../../support/text-matchers.ts";
+import { waits } from "../../support/slack/waiters.ts";
 import { flawsOf, openPage, PHONE, startChromium } from "../../web/browser.ts";
 import { createScreenshots } from "./screenshots.ts";
 
@@ -34,7 +35,7 @@ describeWith(["vault", "openssl", "chromium"], "a real Vault node that exits at 
         .flatMap(({ lines }) => lines)
         .join("\n");
     const threadWith = async (label: string) => {
-      const { threadTs } = await demo.slack.waitForMessage(
+      const { threadTs } = await waits(demo.slack.workspace).waitForMessage(
         ({ blocks }) => JSON.stringify(blocks).includes(label),
         60_000,
       );
@@ -45,7 +46,10 @@ describeWith(["vault", "openssl", "chromium"], "a real Vault node that exits at 
     };
 
     await loseTlsKey(demo.cluster, "vault-2");
-    await demo.slack.waitForMessage(({ blocks }) => /error loading TLS cert/u.test(JSON.stringify(blocks)), 120_000);
+    await waits(demo.slack.workspace).waitForMessage(
+      ({ blocks }) => /error loading TLS cert/u.test(JSON.stringify(blocks)),
+      120_000,
+    );
     await page.goto(new URL("/web/runbooks/lost-peer?cluster=prod&node=vault-2", demo.pageUrl).href);
     await page
       .getByRole("button", { name: /^Start/u })

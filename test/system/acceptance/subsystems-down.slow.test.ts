@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { systemClock } from "../../../src/app/system.ts";
-import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn, type SlackStandIn } from "../../support/slack/stand-in.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { ROLE, startPostgresql } from "../../support/postgresql.ts";
 import { describeWith } from "../../support/real.ts";

@@ -5,7 +5,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn, type SlackStandIn } from "../../support/slack/stand-in.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { serveProcess } from "../../support/program/serve-process.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";

@@ -4,7 +4,7 @@
  */
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn } from "../../support/slack/stand-in.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { buildSide } from "./built.ts";

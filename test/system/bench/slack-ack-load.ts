@@ -1,5 +1,5 @@
 import { request, type Agent } from "node:http";
-import { signBody } from "../../../src/demo/slack/delivery/http-mode.ts";
+import { signBody } from "../../support/slack/http-mode.ts";
 
 /** The made-up secret that all sides of the bench know. */
 export const SIGNING_SECRET = "made-up signing secret of the bench";

@@ -4,7 +4,7 @@ import { systemTimers } from "../../../src/app/system.ts";
 import { policyText } from "../../../src/cli/subcommands/policy.ts";
 import { findFreePorts } from "../../../src/demo/openbao/free-ports.ts";
 import type { OpenBaoCluster, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
-import type { SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import type { SlackStandIn } from "../../support/slack/stand-in.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import { openPostgresStore } from "../../../src/runs/store/postgres/open.ts";
 import type { Store } from "../../../src/runs/store/store.ts";

@@ -12,7 +12,7 @@ import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { systemClock } from "../../../src/app/system.ts";
 import { createCertificateAuthority } from "../../../src/demo/openbao/certificates.ts";
-import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn } from "../../support/slack/stand-in.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { packageRoot } from "../../../src/lib/package/files.ts";
 import { serveProcess } from "../../support/program/serve-process.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { systemClock } from "../../../src/app/system.ts";
-import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn } from "../../support/slack/stand-in.ts";
 import type { Grant } from "../../../src/vocabulary/kubernetes-role.ts";
 import { helmWith } from "../helm/render.ts";
 import { startKubernetesApi } from "../../support/kubernetes-api.ts";

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { systemClock } from "../../../src/app/system.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
-import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
+import { startSlackStandIn } from "../../support/slack/stand-in.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { serveProcess } from "../../support/program/serve-process.ts";
 import { call } from "../../cli/captured-io.ts";

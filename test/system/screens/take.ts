@@ -8,6 +8,7 @@ import { silentLogger } from "../../../src/lib/logger.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
 import { demoPage } from "../acceptance/demo-clicks.ts";
 import { holds } from "../../support/slack-actions.ts";
+import { waits } from "../../support/slack/waiters.ts";
 import { PHONE, startChromium } from "../../web/browser.ts";
 import { savePicture } from "./save-picture.ts";
 
@@ -20,7 +21,7 @@ await desktop.goto(pageUrl);
 const demo = demoPage(desktop);
 await demo.untilSealedNodeIsResolved();
 await demo.untilGate();
-const gate = await slack.waitForMessage((message) => holds(message, ACTIONS.confirmGate));
+const gate = await waits(slack.workspace).waitForMessage((message) => holds(message, ACTIONS.confirmGate));
 await app.slack?.idle();
 const approve = demo.chat.getByRole("button", { name: "Approve" });
 await waitFor("the Approve button", async () => await approve.scrollIntoViewIfNeeded().then(() => true));

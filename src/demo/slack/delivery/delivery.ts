@@ -17,15 +17,6 @@ export type Attempt =
   | { readonly outcome: "acked"; readonly payload: JsonObject }
   | { readonly outcome: "failed"; readonly reason: string; readonly noRetry: boolean };
 
-/** With `twice`, delivers two copies at the same time. Never rejects. */
-export type Transport = { readonly attempt: (envelope: Envelope, twice: boolean) => Promise<Attempt> };
-
 export function failed(reason: string, noRetry = false): Attempt {
   return { outcome: "failed", reason, noRetry };
-}
-
-/** The result of a duplicate delivery: acked if either copy was. */
-export async function firstAcked(first: Promise<Attempt>, second: Promise<Attempt>): Promise<Attempt> {
-  const [one, other] = await Promise.all([first, second]);
-  return one.outcome === "acked" ? one : other;
 }

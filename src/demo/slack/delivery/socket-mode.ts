@@ -4,10 +4,12 @@ import type { Duplex } from "node:stream";
 import { WebSocketServer, type WebSocket } from "ws";
 import { isJsonObject } from "../json-object.ts";
 import type { Workspace } from "../workspace.ts";
-import { failed, firstAcked, type Attempt, type Envelope, type Transport } from "./delivery.ts";
+import { failed, type Attempt, type Envelope } from "./delivery.ts";
 
 /** Delivers each envelope over one of the app's WebSockets, round robin. */
-export type SocketMode = Transport & {
+export type SocketMode = {
+  /** Never rejects. */
+  readonly attempt: (envelope: Envelope) => Promise<Attempt>;
   /** Returns a URL that is valid for one connection. */
   readonly ticket: (base: string) => string;
   readonly connections: () => number;
@@ -78,10 +80,7 @@ export function serveSocketMode(server: Server, workspace: Workspace, ackMs: num
       hub.tickets.add(path);
       return `${base.replace("http:", "ws:")}${path}`;
     },
-    attempt: async (envelope, twice) => {
-      const first = post(hub, envelope);
-      return twice ? await firstAcked(first, post(hub, envelope)) : await first;
-    },
+    attempt: async (envelope) => await post(hub, envelope),
     close: () => {
       clearInterval(pings);
       for (const { socket } of hub.clients) socket.terminate();

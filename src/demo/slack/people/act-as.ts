@@ -1,9 +1,8 @@
 import type { Delivery } from "../delivery/delivery.ts";
-import { holdsMessage } from "../delivery/http-mode.ts";
 import { listAt, textAt, type JsonObject } from "../json-object.ts";
 import { findChannel, type StandInChannel, type StandInUser } from "../workspace.ts";
 import { closeModal, submit, type Submission, type Values } from "./modals.ts";
-import { deleteMessage, editMessage, openHome, say, type SayOptions } from "./messages.ts";
+import { openHome, say, type SayOptions } from "./messages.ts";
 import type { MessageTarget, PeopleContext } from "./target.ts";
 import { act, suggest } from "./use-element.ts";
 
@@ -22,11 +21,8 @@ export type StandInPerson = {
   /** Closes a modal without submitting it. Delivers `view_closed` if the modal has `notify_on_close`. */
   readonly close: (view: string) => Promise<Delivery | undefined>;
   readonly openHome: () => Promise<Delivery>;
-  readonly clickHome: (actionId: string, value?: string) => Promise<Delivery>;
   /** Writes a message. Returns its ts once the app has acked the event, or the immediate retry has failed too. */
   readonly say: (text: string, options?: SayOptions) => Promise<string>;
-  readonly edit: (ts: string, text: string) => Promise<void>;
-  readonly deleteMessage: (ts: string) => Promise<void>;
 };
 
 /** Throws for an id that is not in the workspace. */
@@ -42,10 +38,7 @@ export function actAs(context: PeopleContext, userId: string): StandInPerson {
     submit: async (view, values) => await submit(context, user, view, values),
     close: async (view) => await closeModal(context, user, view),
     openHome: async () => await openHome(context, user),
-    clickHome: async (actionId, value) => await act(context, user, { kind: "click", target: "home", actionId, value }),
     say: async (text, options) => await say(context, user, text, options),
-    edit: async (ts, text) => await editMessage(context, user, ts, text),
-    deleteMessage: async (ts) => await deleteMessage(context, user, ts),
   };
 }
 
@@ -78,6 +71,10 @@ async function slash(context: PeopleContext, user: StandInUser, typed: SlashInpu
   });
   if (delivery.outcome === "acked" && holdsMessage(delivery.payload)) showAck(context, user, channel, delivery.payload);
   return delivery;
+}
+
+function holdsMessage(ack: JsonObject): boolean {
+  return textAt(ack, "text") !== undefined || ack["blocks"] !== undefined;
 }
 
 /** A command's ack may carry a message. It is ephemeral unless it says `in_channel`. */

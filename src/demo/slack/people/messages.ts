@@ -3,15 +3,7 @@ import { addMessage, findRoot } from "../methods/chat.ts";
 import type { JsonObject } from "../json-object.ts";
 import { scopeKind } from "../scopes.ts";
 import { wireMessage, wireView } from "../wire.ts";
-import {
-  directMessages,
-  membersOf,
-  removeMessage,
-  replaceItem,
-  type StandInChannel,
-  type StandInMessage,
-  type StandInUser,
-} from "../workspace.ts";
+import { directMessages, membersOf, type StandInChannel, type StandInUser } from "../workspace.ts";
 import type { PeopleContext } from "./target.ts";
 
 /** Default: the first channel, outside any thread. For a direct message, pass the app's user id as `channel`. */
@@ -44,26 +36,6 @@ export async function say(
   return message.ts;
 }
 
-export async function editMessage(context: PeopleContext, user: StandInUser, ts: string, text: string): Promise<void> {
-  const { workspace } = context;
-  const { message, channel } = own(context, user, ts);
-  const next = { ...message, text, edits: message.edits + 1 };
-  replaceItem(workspace.messages, message, next);
-  workspace.changed();
-  await publishEvent(
-    context,
-    channel,
-    changeOf(context, "message_changed", { message: next, previous_message: message }),
-  );
-}
-
-export async function deleteMessage(context: PeopleContext, user: StandInUser, ts: string): Promise<void> {
-  const { message, channel } = own(context, user, ts);
-  removeMessage(context.workspace, message, user.id);
-  const change = changeOf(context, "message_deleted", { previous_message: message });
-  await publishEvent(context, channel, { ...change, deleted_ts: ts });
-}
-
 export async function openHome(context: PeopleContext, user: StandInUser): Promise<Delivery> {
   const { workspace, app, events } = context;
   const home = workspace.homes.get(user.id);
@@ -86,30 +58,8 @@ function resolveChannel({ workspace, app }: PeopleContext, user: StandInUser, id
   return channel;
 }
 
-function own(
-  { workspace }: PeopleContext,
-  user: StandInUser,
-  ts: string,
-): { readonly message: StandInMessage; readonly channel: StandInChannel } {
-  const message = workspace.messages.find((held) => held.ts === ts && held.userId === user.id);
-  const channel = workspace.channels.find(({ id }) => id === message?.channel);
-  if (message === undefined || channel === undefined)
-    throw new Error(`cannot change message ${ts}: ${user.name} wrote no such message`);
-  return { message, channel };
-}
-
-function changeOf(
-  { workspace, app }: PeopleContext,
-  subtype: string,
-  messages: Readonly<Record<string, StandInMessage>>,
-): JsonObject {
-  const ts = workspace.nextTs();
-  const wired = Object.entries(messages).map(([key, held]) => [key, wireMessage(workspace, held, app, false)]);
-  return { type: "message", subtype, hidden: true, ts, event_ts: ts, ...Object.fromEntries(wired) };
-}
-
 /** Sends the event only if the app is in the channel and has the scope to read it. */
-async function publishEvent(
+export async function publishEvent(
   { events, scopes }: PeopleContext,
   channel: StandInChannel,
   event: JsonObject,

@@ -2,7 +2,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it } from "@jest/globals";
 import { App, ExpressReceiver, LogLevel, SocketModeReceiver } from "@slack/bolt";
-import type { SlackStandIn } from "../../../../src/demo/slack/stand-in.ts";
+import type { SlackStandIn } from "../../../support/slack/stand-in.ts";
 import { BUTTON_ROW, call, MODAL, openStandIn, TOKENS, until } from "../open-stand-in.ts";
 
 const SECRET = "made-up secret";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { webApi } from "@slack/bolt";
-import type { SlackStandIn } from "../../../../src/demo/slack/stand-in.ts";
+import type { SlackStandIn } from "../../../support/slack/stand-in.ts";
 import { call, openStandIn, TOKENS, type JsonBody } from "../open-stand-in.ts";
 
 const BYTES = Buffer.from([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x00, 0xff]);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { SlackStandInOptions } from "../../../../src/demo/slack/stand-in.ts";
+import type { SlackStandInOptions } from "../../../support/slack/stand-in.ts";
 import { call, MODAL, openStandIn, TOKENS } from "../open-stand-in.ts";
 
 const CHANNELS = [

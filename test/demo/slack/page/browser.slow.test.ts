@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { chromium, type Browser, type Page } from "playwright-core";
-import type { SlackStandIn } from "../../../../src/demo/slack/stand-in.ts";
+import type { SlackStandIn } from "../../../support/slack/stand-in.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import { describeWith } from "../../../support/real.ts";
 import { BUTTON_ROW, call, connect, lastPayload, MODAL, openStandIn, until, type JsonBody } from "../open-stand-in.ts";

@@ -1,14 +1,14 @@
 import { readdirSync } from "node:fs";
 import { request } from "node:http";
 import { describe, expect, it } from "@jest/globals";
-import { startSlackStandIn, type SlackStandIn } from "../../../../src/demo/slack/stand-in.ts";
+import { startDemoSlack, type DemoSlack } from "../../../../src/demo/slack/stand-in.ts";
 import { programFile } from "../../../../src/lib/package/files.ts";
 
 const ASSETS = readdirSync(programFile("demo/slack/page")).filter((file) => /[.](?:css|js)$/u.test(file));
 const PAGE_PATHS = ["/", ...ASSETS.map((file) => `/${file}`)];
 
-async function open(): Promise<SlackStandIn> {
-  return await startSlackStandIn({
+async function open(): Promise<DemoSlack> {
+  return await startDemoSlack({
     users: [{ id: "U1", name: "alice" }],
     channel: { id: "C1", name: "ops" },
     botToken: "xoxb-made-up",

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { SlackStandIn } from "../../../../src/demo/slack/stand-in.ts";
+import type { SlackStandIn } from "../../../support/slack/stand-in.ts";
 import {
   BUTTON_ROW,
   call,

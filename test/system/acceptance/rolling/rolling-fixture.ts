@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { systemClock, systemTimers } from "../../../../src/app/system.ts";
-import type { SlackStandIn } from "../../../../src/demo/slack/stand-in.ts";
+import type { SlackStandIn } from "../../../support/slack/stand-in.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { Secret } from "../../../../src/lib/secret.ts";
 import { openPostgresStore } from "../../../../src/runs/store/postgres/open.ts";

@@ -1,5 +1,5 @@
 import type { Page } from "playwright-core";
-import type { SlackStandIn } from "../../../../src/demo/slack/stand-in-types.ts";
+import type { SlackStandIn } from "../../../support/slack/stand-in-types.ts";
 import type { StandInMessage } from "../../../../src/demo/slack/workspace.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { ACTIONS, BLOCKS } from "../../../../src/slack/ids.ts";

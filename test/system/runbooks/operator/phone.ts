@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { listAt, type JsonObject } from "../../../../src/demo/slack/json-object.ts";
-import type { SlackStandIn } from "../../../../src/demo/slack/stand-in.ts";
+import type { SlackStandIn } from "../../../support/slack/stand-in.ts";
 import type { StandInMessage } from "../../../../src/demo/slack/workspace.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { DEFAULT_COMMAND } from "../../../../src/vocabulary/slash-command.ts";

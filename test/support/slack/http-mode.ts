@@ -1,7 +1,7 @@
 import { createHmac } from "node:crypto";
-import { parseJson } from "../../../lib/json.ts";
-import { isJsonObject, textAt, type JsonObject } from "../json-object.ts";
-import { failed, firstAcked, type Attempt, type Envelope, type Retry, type Transport } from "./delivery.ts";
+import { parseJson } from "../../../src/lib/json.ts";
+import { isJsonObject, type JsonObject } from "../../../src/demo/slack/json-object.ts";
+import { failed, type Attempt, type Envelope, type Retry } from "../../../src/demo/slack/delivery/delivery.ts";
 
 export type SentRequest = {
   readonly url: string;
@@ -10,7 +10,9 @@ export type SentRequest = {
 };
 
 /** Posts signed requests to the app's Request URL. */
-export type HttpMode = Transport & {
+export type HttpMode = {
+  /** Never rejects. */
+  readonly attempt: (envelope: Envelope) => Promise<Attempt>;
   /** Sends `url_verification`, as Slack does when the URL is entered. True if the challenge came back. */
   readonly verifyUrl: () => Promise<boolean>;
   readonly last: () => SentRequest | undefined;
@@ -35,10 +37,9 @@ export function createHttpMode({ url, sign, ackMs }: HttpModeOptions): HttpMode 
   };
   return {
     last: () => last,
-    attempt: async (envelope, twice) => {
+    attempt: async (envelope) => {
       const request = signed(envelope.kind === "events_api" ? JSON_TYPE : FORM, write(envelope), envelope.retry);
-      const first = send(request, ackMs);
-      return twice ? await firstAcked(first, send(request, ackMs)) : await first;
+      return await send(request, ackMs);
     },
     verifyUrl: async () => {
       const challenge = "stand-in-challenge";
@@ -90,10 +91,6 @@ function readAck(text: string): JsonObject {
   if (text.trim() === "") return {};
   const parsed = parseJson(text);
   return isJsonObject(parsed) ? parsed : { text };
-}
-
-export function holdsMessage(ack: JsonObject): boolean {
-  return textAt(ack, "text") !== undefined || ack["blocks"] !== undefined;
 }
 
 /** The timestamp is in Unix seconds. */

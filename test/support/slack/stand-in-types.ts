@@ -1,12 +1,12 @@
-import type { Clock } from "../../lib/clock.ts";
-import type { EventOptions } from "./delivery/dispatcher.ts";
-import type { Delivery } from "./delivery/delivery.ts";
-import type { SentRequest, SignedHeaders } from "./delivery/http-mode.ts";
-import type { SocketMode } from "./delivery/socket-mode.ts";
-import type { Rate } from "./limits.ts";
-import type { JsonObject } from "./json-object.ts";
-import type { StandInPerson } from "./people/act-as.ts";
-import type { Fault } from "./web-api.ts";
+import type { Clock } from "../../../src/lib/clock.ts";
+import type { EventOptions } from "./dispatcher.ts";
+import type { Delivery } from "../../../src/demo/slack/delivery/delivery.ts";
+import type { SentRequest, SignedHeaders } from "./http-mode.ts";
+import type { SocketMode } from "../../../src/demo/slack/delivery/socket-mode.ts";
+import type { Rate } from "../../../src/demo/slack/limits.ts";
+import type { JsonObject } from "../../../src/demo/slack/json-object.ts";
+import type { TestPerson } from "./person.ts";
+import type { Fault } from "./faults.ts";
 import type {
   DeletedMessage,
   ReceivedPayload,
@@ -19,7 +19,7 @@ import type {
   StandInUser,
   StandInUserGroup,
   StandInView,
-} from "./workspace.ts";
+} from "../../../src/demo/slack/workspace.ts";
 
 /** The caller makes up the tokens; any other token gets `invalid_auth`. */
 export type SlackStandInOptions = {
@@ -54,7 +54,7 @@ export type SlackStandInOptions = {
   readonly port?: number;
 };
 
-/** A fake Slack that enforces Slack's limits and deadlines. People act in it from a script or in a browser. */
+/** The demo's fake Slack, with HTTP mode, retries of events, faults and administration. */
 export type SlackStandIn = AsyncDisposable & StateReaders & Waiters & ConnectionControls & Admin;
 
 type StateReaders = {
@@ -128,7 +128,7 @@ type ConnectionControls = Pick<
 };
 
 type Admin = {
-  readonly as: (userId: string) => StandInPerson;
+  readonly as: (userId: string) => TestPerson;
   /** Deletes a message as an administrator would. */
   readonly deleteMessage: (ts: string) => void;
   /** Throws for an unknown id. */
