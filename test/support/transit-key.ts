@@ -1,5 +1,5 @@
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
-import { post, transitKeyName } from "../../src/demo/openbao/seals.ts";
+import { post, transitKeyName } from "./seals.ts";
 
 /**
  * Makes the KMS refuse to decrypt, like a disabled cloud key. A node that restarts then stays sealed and retries every

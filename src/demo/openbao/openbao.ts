@@ -3,16 +3,10 @@ import type { RaftLink } from "./raft-link.ts";
 
 export type ServerProduct = "openbao" | "vault";
 
-/** Only OpenBao has `static`. With `transit`, another cluster is the KMS. */
-export type OpenBaoSeal =
-  | { readonly type: "shamir"; readonly shares?: number; readonly threshold?: number }
-  | { readonly type: "static" }
-  | {
-      readonly type: "transit";
-      readonly from: OpenBaoCluster;
-      /** How often the leader tries the key, such as `1s`. Only OpenBao heeds it; default: every 10 minutes. */
-      readonly checkEvery?: string;
-    };
+export type ShamirSeal = { readonly type: "shamir"; readonly shares?: number; readonly threshold?: number };
+
+/** `stanza` is the `seal` stanza of any kind of auto-unseal. */
+export type ServerSeal = ShamirSeal | { readonly type: "auto"; readonly stanza: string };
 
 /**
  * OpenBao reads audit devices from its configuration; Vault gets them through the API when the cluster is initialized.
@@ -34,7 +28,7 @@ export type OpenBaoOptions = {
   /** The `storage` stanza of a storage that all nodes share, in place of raft. */
   readonly storageStanza?: string;
   /** Default: Shamir, 3 shares, threshold 2. */
-  readonly seal?: OpenBaoSeal;
+  readonly seal?: ServerSeal;
   /** Nodes are called `<prefix>-0`, `<prefix>-1` …, in raft too. Default `vault`. */
   readonly namePrefix?: string;
   /** Initialize, unseal, and wait until every node is a voter and one is the leader. Default true. */

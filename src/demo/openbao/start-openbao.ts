@@ -16,10 +16,9 @@ import type {
   OpenBaoCluster,
   OpenBaoNode,
   OpenBaoOptions,
-  OpenBaoSeal,
   ServerProduct,
+  ServerSeal,
 } from "./openbao.ts";
-import { prepareSeal } from "./seals.ts";
 import { AUDIT_DEVICES } from "./server-config.ts";
 import type { ClusterKeys } from "./server-node.ts";
 import { startNodes, type StartedNodes } from "./start-nodes.ts";
@@ -42,7 +41,7 @@ export async function startOpenBao(options: OpenBaoOptions): Promise<OpenBaoClus
   const api = await createApiClient(caFile);
   const keys: ClusterKeys = { rootToken: "", shares: [], threshold: 0, autoUnseal: seal.type !== "shamir" };
   const names = Array.from({ length: options.nodes }, (_, index) => `${options.namePrefix ?? "vault"}-${index}`);
-  const sealStanza = await prepareSeal(seal, directory, clusterName);
+  const sealStanza = seal.type === "auto" ? seal.stanza : "";
   const product = await productOf(binary);
   const audit = auditOf(options);
   // When `formCluster` joins the nodes, `retry_join` would only cost 2 s per attempt (OpenBao's pause).
@@ -101,7 +100,7 @@ async function productOf(binary: string): Promise<ServerProduct> {
 /** `initializeFirst` fills in `keys`. */
 type Initialization = {
   readonly nodes: readonly OpenBaoNode[];
-  readonly seal: OpenBaoSeal;
+  readonly seal: ServerSeal;
   readonly api: ApiClient;
   readonly keys: ClusterKeys;
   readonly caFile: string;

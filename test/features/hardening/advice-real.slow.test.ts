@@ -4,7 +4,7 @@ import { describe, expect, it, jest } from "@jest/globals";
 import { parse } from "yaml";
 import { createCertificateAuthority } from "../../../src/demo/openbao/certificates.ts";
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
-import { prepareSeal } from "../../../src/demo/openbao/seals.ts";
+import { prepareSeal } from "../../support/seals.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { serveProcess } from "../../support/program/serve-process.ts";
 import { typeShare } from "../restore-drill/drill-source.ts";

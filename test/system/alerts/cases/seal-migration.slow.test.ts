@@ -1,5 +1,5 @@
 import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
-import { prepareSeal } from "../../../../src/demo/openbao/seals.ts";
+import { prepareSeal } from "../../../support/seals.ts";
 import { openBaoForTest } from "../../../support/openbao.ts";
 import { describeWith } from "../../../support/real.ts";
 import { waitUntilSettled } from "../../../support/settled.ts";

@@ -1,7 +1,8 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { describe, expect, it, jest } from "@jest/globals";
-import type { OpenBaoCluster, OpenBaoNode, OpenBaoSeal, ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
+import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
+import type { OpenBaoSeal } from "../../../support/seals.ts";
 import { dataDirectory } from "../../../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../../support/binaries.ts";

@@ -2,7 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
-import { prepareSeal } from "../../../../src/demo/openbao/seals.ts";
+import { prepareSeal } from "../../../support/seals.ts";
 import { configFile } from "../../../../src/demo/openbao/server-node.ts";
 import { currentTitle } from "../../../../src/runs/screen/request.ts";
 import { answeredBy, approvedBy, waitForRun, type StepContext, type StepHandler, type Script } from "./run-drill.ts";

@@ -1,4 +1,5 @@
-import type { OpenBaoNode, OpenBaoSeal, ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
+import type { OpenBaoNode, ServerProduct } from "../../../../src/demo/openbao/openbao.ts";
+import type { OpenBaoSeal } from "../../../support/seals.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import { startKubernetesDrill, type KubernetesDrillOptions, type KubernetesDrillFixture } from "./on-kubernetes.ts";

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import type { OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
-import { transitKeyName } from "../../../../src/demo/openbao/seals.ts";
+import { transitKeyName } from "../../../support/seals.ts";
 import { configFile } from "../../../../src/demo/openbao/server-node.ts";
 import { fillIn } from "../drills/printed-commands.ts";
 import type { Environment } from "./environment.ts";

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { OpenBaoCluster } from "../../../../src/demo/openbao/openbao.ts";
-import { post } from "../../../../src/demo/openbao/seals.ts";
+import { post } from "../../../support/seals.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import { waitUntilSettled } from "../../../support/settled.ts";
 import { startDrill, type DrillFixture } from "../drills/drill-fixture.ts";

@@ -2,7 +2,7 @@
 import { chown, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../../src/demo/openbao/openbao.ts";
-import { prepareSeal } from "../../../../src/demo/openbao/seals.ts";
+import { prepareSeal } from "../../../support/seals.ts";
 import { dataDirectory } from "../../../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../../support/binaries.ts";

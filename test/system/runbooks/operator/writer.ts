@@ -1,5 +1,5 @@
 import type { OpenBaoCluster } from "../../../../src/demo/openbao/openbao.ts";
-import { post } from "../../../../src/demo/openbao/seals.ts";
+import { post } from "../../../support/seals.ts";
 import { startRequestLoop } from "../../../support/request-loop.ts";
 
 export type Writer = AsyncDisposable & {

@@ -1,9 +1,20 @@
 import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { exhaustive } from "../../lib/exhaustive.ts";
-import { refusal } from "../../lib/failure.ts";
-import type { OpenBaoResponse, OpenBaoCluster, OpenBaoSeal } from "./openbao.ts";
+import { exhaustive } from "../../src/lib/exhaustive.ts";
+import { refusal } from "../../src/lib/failure.ts";
+import type { OpenBaoResponse, OpenBaoCluster, ShamirSeal } from "../../src/demo/openbao/openbao.ts";
+
+/** Only OpenBao has `static`. With `transit`, another cluster is the KMS. */
+export type OpenBaoSeal =
+  | ShamirSeal
+  | { readonly type: "static" }
+  | {
+      readonly type: "transit";
+      readonly from: OpenBaoCluster;
+      /** How often the leader tries the key, such as `1s`. Only OpenBao heeds it; default: every 10 minutes. */
+      readonly checkEvery?: string;
+    };
 
 /** Creates what the seal needs (a key file, or key and token in the KMS cluster) and returns the `seal` stanza. */
 export async function prepareSeal(seal: OpenBaoSeal, directory: string, clusterName: string): Promise<string> {
