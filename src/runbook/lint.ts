@@ -4,14 +4,14 @@ import type { DocumentPath } from "../lib/document/positions.ts";
 import { firstFindings, sortFindings } from "../lib/document/read-document.ts";
 import type { Finding } from "../lib/finding.ts";
 import { isRecord } from "../lib/json.ts";
-import { assemble } from "./assembly/assemble.ts";
+import { assemble, type AssembledRunbook } from "./assembly/assemble.ts";
 import { PART_SUFFIX } from "./assembly/marks.ts";
 import { findingAt, traceBack } from "./assembly/origins.ts";
 import { Entry, WrittenRunbook } from "./assembly/written.ts";
 import { compileSteps } from "./compile-step.ts";
 import { createOutputsCompiler } from "./outputs.ts";
 import { EMPTY_LIBRARY } from "./library.ts";
-import { checkSize, chooseStepSchema, MAX_CHARACTERS, type ParsedRunbook } from "./parse.ts";
+import { checkSize, chooseStepSchema, MAX_CHARACTERS } from "./parse.ts";
 import type { RunbookProblem } from "./field-compiler.ts";
 import { deadButton } from "./rules/buttons.ts";
 import { actionInCheck, unknownAction, withInputs } from "./rules/calls.ts";
@@ -87,7 +87,7 @@ type LintOptions = Partial<Pick<LintSubject, "library" | "groups">> & {
 
 /** Runs every rule and returns the findings in the order of the file. Never throws. */
 export function lintRunbook(
-  parsed: ParsedRunbook,
+  parsed: AssembledRunbook,
   declarations: Declarations,
   surroundings: LintOptions = {},
 ): readonly Finding[] {

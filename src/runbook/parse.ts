@@ -4,7 +4,6 @@ import { parseYaml } from "../lib/document/parse-yaml.ts";
 import { readDocument } from "../lib/document/read-document.ts";
 import type { Finding } from "../lib/finding.ts";
 import { nearest } from "../lib/nearest.ts";
-import { assemble, type AssembledRunbook } from "./assembly/assemble.ts";
 import type { ExtensionFile } from "./assembly/expand.ts";
 import { ownerOf, PART_SUFFIX } from "./assembly/marks.ts";
 import type { Source } from "./assembly/origins.ts";
@@ -38,18 +37,11 @@ import {
 } from "./schema.ts";
 import { CauseSentence, Command, Sentence, Sentences, Text } from "./text.ts";
 
-export type ParsedRunbook = AssembledRunbook;
-
-type ParseResult<T> =
+export type ParseResult<T> =
   { readonly ok: true; readonly parsed: T } | { readonly ok: false; readonly findings: readonly Finding[] };
 
 /** Enough for a hundred steps with long texts. The longest shipped runbook has a fifth of this. */
 export const MAX_CHARACTERS = 100_000;
-
-/** Reads a runbook that stands alone. Reports all schema errors at once, and never throws. */
-export function parseRunbook(file: string, text: string): ParseResult<ParsedRunbook> {
-  return parseAs({ file, text }, WrittenRunbook, (written, source) => assemble({ ...source, written }));
-}
 
 /** Reads any file of a runbook folder: a runbook, a part or an extension. Never throws. */
 export function parseFile(file: string, text: string): ParseResult<RunbookFile | ExtensionFile> {
@@ -72,7 +64,7 @@ function isExtension(file: string, text: string): boolean {
   return "extends" in yaml.value || ("add" in yaml.value && !("steps" in yaml.value));
 }
 
-function parseAs<Value, T>(
+export function parseAs<Value, T>(
   { file, text }: Omit<Source, "positions">,
   schema: z.ZodType<Value>,
   make: (value: Value, source: Source) => T,

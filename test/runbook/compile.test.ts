@@ -4,8 +4,8 @@ import { compileRunbook } from "../../src/runbook/compile.ts";
 import { renderWith, type CompiledStep } from "../../src/runbook/compiled.ts";
 import { evaluateCondition } from "../../src/runbook/expression/evaluate.ts";
 import { writeCommands, writeText } from "../../src/runbook/render-text.ts";
-import { parseRunbook } from "../../src/runbook/parse.ts";
 import type { Runbook } from "../../src/runbook/schema.ts";
+import { parseRunbook } from "../support/parse-runbook.ts";
 import { declarations } from "./declarations.ts";
 
 const runbook = load("valid-sealed-node");

@@ -3,8 +3,8 @@ import { beforeAll, describe, expect, it } from "@jest/globals";
 import { actions, checks } from "../../src/actions/registry.ts";
 import type { Finding } from "../../src/lib/finding.ts";
 import { lintRunbook } from "../../src/runbook/lint.ts";
-import { parseRunbook } from "../../src/runbook/parse.ts";
 import { countCalls } from "../support/count-calls.ts";
+import { parseRunbook } from "../support/parse-runbook.ts";
 import { bombOf, bombs } from "./bombs.ts";
 
 // Counting calls switches V8's optimizer off, which makes these too slow for `npm test`.

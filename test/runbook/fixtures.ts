@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { formatFinding } from "../../src/lib/finding.ts";
 import type { Library } from "../../src/runbook/library.ts";
 import { lintValidParts, lintRunbook } from "../../src/runbook/lint.ts";
-import { parseRunbook } from "../../src/runbook/parse.ts";
+import { parseRunbook } from "../support/parse-runbook.ts";
 import { declarations } from "./declarations.ts";
 
 const folder = new URL("../fixtures/runbooks/", import.meta.url);

@@ -1,9 +1,9 @@
 import { readdirSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import { lintRunbook, rules } from "../../src/runbook/lint.ts";
-import { parseRunbook } from "../../src/runbook/parse.ts";
 import type { Rule } from "../../src/runbook/rules/rule.ts";
 import { textLike } from "../support/text-matchers.ts";
+import { parseRunbook } from "../support/parse-runbook.ts";
 import { declarations } from "./declarations.ts";
 import { findingsIn, findingsOf, fixtures, readFixture } from "./fixtures.ts";
 import { invalidRunbooks } from "./invalid-runbooks.ts";

@@ -4,10 +4,10 @@ import { stringify } from "yaml";
 import { compileRunbook } from "../../src/runbook/compile.ts";
 import { includedIn } from "../../src/runbook/library.ts";
 import { lintRunbook } from "../../src/runbook/lint.ts";
-import { parseRunbook } from "../../src/runbook/parse.ts";
 import { declarations } from "./declarations.ts";
 import { fixtures, library, readFixture } from "./fixtures.ts";
 import { FULL_RUN } from "../support/tiers.ts";
+import { parseRunbook } from "../support/parse-runbook.ts";
 
 const texts = fixtures.map(readFixture);
 

@@ -3,7 +3,6 @@ import { Access } from "../../../src/config/sections/access.ts";
 import { gatesAhead } from "../../../src/runs/engine/gates-ahead.ts";
 import { isStale } from "../../../src/runs/engine/prompt.ts";
 import { renderRun } from "../../../src/cli/run/render-run.ts";
-import { parseRunbook } from "../../../src/runbook/parse.ts";
 import { listedSteps } from "../../../src/runs/engine/finish.ts";
 import { stepTarget } from "../../../src/runs/engine/prompt.ts";
 import { recordIdAt } from "../../../src/runs/engine/rounds.ts";
@@ -12,6 +11,7 @@ import { reportRun } from "../../../src/runs/export/report.ts";
 import { closedMessage } from "../../../src/slack/render/closed-request.ts";
 import { own } from "../../runbook/assembly/folder.ts";
 import { render, WAITS } from "../../slack/render/render.ts";
+import { parseRunbook } from "../../support/parse-runbook.ts";
 import { playBook, type Play } from "./nested-specification.ts";
 import { actor, program, T0 } from "./run-specification.ts";
 

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { parseDocument } from "yaml";
 import { actions, checks } from "../../../src/actions/registry.ts";
 import { lintRunbook } from "../../../src/runbook/lint.ts";
-import { parseRunbook } from "../../../src/runbook/parse.ts";
 import { bombs } from "../../runbook/bombs.ts";
+import { parseRunbook } from "../../support/parse-runbook.ts";
 import { peakRssMb } from "./peak-memory.ts";
 
 /** What is measured, in milliseconds and megabytes. */

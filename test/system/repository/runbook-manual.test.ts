@@ -3,8 +3,8 @@ import { parse, stringify } from "yaml";
 import { registryFor } from "../../../src/actions/registry.ts";
 import { formatFinding } from "../../../src/lib/finding.ts";
 import { lintRunbook } from "../../../src/runbook/lint.ts";
-import { parseRunbook } from "../../../src/runbook/parse.ts";
 import { Runbook } from "../../../src/runbook/schema.ts";
+import { parseRunbook } from "../../support/parse-runbook.ts";
 import { readText } from "./files.ts";
 
 const manual = `${await readText("docs/writing-runbooks.md")}${await readText("docs/reference/runbook-steps.md")}`;

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { compileRunbook } from "../../../../src/runbook/compile.ts";
 import { includedIn } from "../../../../src/runbook/library.ts";
 import { lintValidParts, lintRunbook } from "../../../../src/runbook/lint.ts";
-import { parseRunbook } from "../../../../src/runbook/parse.ts";
 import { declarations } from "../../../runbook/declarations.ts";
 import { findingsIn, fixtures, library, readFixture } from "../../../runbook/fixtures.ts";
 import { assertHelpful } from "../findings.ts";
 import { fuzzerOf } from "../fuzz.ts";
 import { createYamlMutator } from "../mutate-yaml.ts";
+import { parseRunbook } from "../../../support/parse-runbook.ts";
 
 /**
  * Uses only the short fixtures. The long ones would take most of the time, and have no construct that the short ones
