@@ -20,7 +20,6 @@ export type Identity = {
   readonly userId: string;
   readonly teamId: string;
   readonly enterpriseId: string | undefined;
-  readonly botId: string;
 };
 
 /**

@@ -6,7 +6,7 @@ import { until } from "./until.ts";
 
 type ScriptedResponse = () => Promise<Identity>;
 
-const US: Identity = { userId: "U0SEALWATCH", teamId: "T1", enterpriseId: undefined, botId: "B1" };
+const US: Identity = { userId: "U0SEALWATCH", teamId: "T1", enterpriseId: undefined };
 const unclear: ScriptedResponse = async () => await Promise.reject(new Error("no answer in 10 s"));
 const refused: ScriptedResponse = async () =>
   await Promise.reject(new webApi.WebAPIPlatformError({ ok: false, error: "invalid_auth" }));

@@ -30,10 +30,10 @@ export function explainTooEarly(outcomes: Outcomes | undefined, baselines: reado
 }
 
 /** Returns text such as "52 % of 480 requests, usually 1 %". */
-export function describeFailureShare(streak: Streak, { usual }: Baseline, what: string): string {
+export function describeFailureShare(streak: Streak, { usual }: Baseline): string {
   const percent = (share: number): string => `${Math.round(share * 100)} %`;
   const all = Math.round(streak.ok + streak.failed);
-  return `${percent(failedShare(streak))} of ${all} ${what}, usually ${percent(failedShare(usual))}`;
+  return `${percent(failedShare(streak))} of ${all} requests, usually ${percent(failedShare(usual))}`;
 }
 
 export function usualRate({ usual }: Baseline): string {

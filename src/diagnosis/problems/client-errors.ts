@@ -33,7 +33,7 @@ export const clientErrors = defineProblem({
         {
           since: streak.since,
           failedRequests: streak.failed,
-          detail: `400 for ${describeFailureShare(streak, invalid, "requests")}${where}`,
+          detail: `400 for ${describeFailureShare(streak, invalid)}${where}`,
         },
       ];
     }

@@ -42,7 +42,7 @@ export const clientsRefused = defineProblem({
     if (counted === undefined) return [];
     const details = [
       ...(quotas.length === 0 ? [] : [`it is ${shortList(quotas)}`]),
-      ...(streak === undefined ? [] : [describeFailureShare(streak, refusals, "requests")]),
+      ...(streak === undefined ? [] : [describeFailureShare(streak, refusals)]),
       ...(first === undefined ? [] : [`requests that reach ${first.mount} fell ${first.fall}`]),
       ...(losses.length < 2 ? [] : [`also at ${shortList(losses.slice(1).map(({ mount }) => mount))}`]),
     ];

@@ -26,7 +26,7 @@ export const mountDegraded = defineProblem({
             mount: pathOf(outcomes, key),
             since: streak.since,
             failedRequests: streak.failed,
-            detail: describeFailureShare(streak, errors, "requests"),
+            detail: describeFailureShare(streak, errors),
           },
         ];
       }),

@@ -11,7 +11,7 @@ import type { ChooseOption } from "./schema-at.ts";
 
 /** A file as its schema's value with its positions, or all findings at once. */
 type DocumentReading<T> =
-  | { readonly ok: true; readonly value: T; readonly written: unknown; readonly positions: Positions }
+  | { readonly ok: true; readonly value: T; readonly positions: Positions }
   | { readonly ok: false; readonly findings: readonly Finding[] };
 
 /** `choose` picks the option of a union that a value was meant to be. */
@@ -49,8 +49,7 @@ export function readDocument<T>({
   const tooMuch = precheck(yaml.value);
   if (tooMuch.length > 0) return { ok: false, findings: firstFindings(tooMuch.map(findingOf)) };
   const parsed = schema.safeParse(yaml.value);
-  if (parsed.success && secrets.length === 0)
-    return { ok: true, value: parsed.data, written: yaml.value, positions: yaml.positions };
+  if (parsed.success && secrets.length === 0) return { ok: true, value: parsed.data, positions: yaml.positions };
   const context = { schema, value: yaml.value, choose };
   const problems = firstProblems(parsed.error?.issues ?? [], context, MAX_FINDINGS);
   return { ok: false, findings: firstFindings(sortFindings([...problems.map(findingOf), ...secrets])) };

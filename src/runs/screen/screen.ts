@@ -2,7 +2,6 @@ import type { ClusterStatusView } from "../../diagnosis/views/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
 import { shownText } from "../engine/failure-summary.ts";
-import { changeableAnswer } from "../engine/rewind.ts";
 import { isByHand } from "../engine/fallback.ts";
 import type { FinishedRun, OpenRun, Phase, StepRecord } from "../engine/run.ts";
 import { sealedOutcome, shownStateText, type RunOutcome } from "../engine/sealed-outcome.ts";
@@ -34,8 +33,6 @@ export type Screen = {
   readonly next: { readonly action: string; readonly who: string | undefined } | undefined;
   readonly remarks: readonly StepRecord[];
   readonly offers: readonly RunbookOffer[];
-  /** The question whose answer can still be changed. */
-  readonly changeable: StepRecord | undefined;
 };
 
 export function screenOf(run: AnyRun, { now, facts, findRunbook }: ScreenContext): Screen {
@@ -49,7 +46,6 @@ export function screenOf(run: AnyRun, { now, facts, findRunbook }: ScreenContext
     next: open && nextOf(open),
     remarks,
     offers: offersIn(run, { facts, findRunbook }),
-    changeable: open && changeableAnswer(open),
   };
 }
 

@@ -104,7 +104,7 @@ export type Simulation = {
 /** The cluster starts initialized, unsealed and with a leader, on free loopback ports. */
 export async function startSimulatedCluster(options: SimulationOptions): Promise<SimulatedCluster> {
   const { clock } = options;
-  const rootToken = options.rootToken ?? `s.${randomBytes(18).toString("hex")}`;
+  const rootToken = `s.${randomBytes(18).toString("hex")}`;
   const state = createState(options, clock.now());
   const simulation: Simulation = {
     state,

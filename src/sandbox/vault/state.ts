@@ -239,7 +239,6 @@ export type SimulationOptions = {
   readonly sealType?: string;
   readonly shares?: number;
   readonly threshold?: number;
-  readonly rootToken?: string;
   readonly electionMs?: number;
   readonly deadAfterMs?: number;
   readonly stabilizationMs?: number;

@@ -103,8 +103,6 @@ export type LoginRole = {
   /** The secret id for AppRole, else the JWT. */
   readonly secret: string;
   readonly ttlSeconds: number;
-  /** Renewals never go beyond it. Default: no limit. */
-  readonly maxTtlSeconds?: number;
   /** Default: true. */
   readonly renewable?: boolean;
   readonly rules: readonly PolicyRule[];
@@ -113,8 +111,6 @@ export type LoginRole = {
 export type IssuedToken = {
   readonly token: string;
   readonly role: LoginRole;
-  readonly issuedAt: Timestamp;
-  ttlSeconds: number;
   expiresAt: Timestamp;
 };
 
@@ -151,7 +147,7 @@ function createLogins({ grant, withdraw }: Grants): Logins {
       const role = roles.find((each) => each.mount === mount && each.role === name && each.secret === secret);
       if (role === undefined) return undefined;
       const token = `s.${randomBytes(18).toString("hex")}`;
-      const issued = { token, role, issuedAt: now, ttlSeconds: 0, expiresAt: 0 };
+      const issued = { token, role, expiresAt: 0 };
       living.set(token, issued);
       grant(token, role.rules);
       return prolong(issued, now);
@@ -169,9 +165,6 @@ function createLogins({ grant, withdraw }: Grants): Logins {
 }
 
 function prolong(issued: IssuedToken, now: Timestamp): IssuedToken {
-  const { ttlSeconds, maxTtlSeconds = Infinity } = issued.role;
-  const left = maxTtlSeconds - (now - issued.issuedAt) / 1000;
-  issued.ttlSeconds = Math.max(0, Math.floor(Math.min(ttlSeconds, left)));
-  issued.expiresAt = now + issued.ttlSeconds * 1000;
+  issued.expiresAt = now + issued.role.ttlSeconds * 1000;
   return issued;
 }

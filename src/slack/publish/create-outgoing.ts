@@ -138,7 +138,6 @@ function messageCalls(
         userId: response.user_id ?? "",
         teamId: response.team_id ?? "",
         enterpriseId: response.enterprise_id ?? undefined,
-        botId: response.bot_id ?? "",
       };
     },
   };

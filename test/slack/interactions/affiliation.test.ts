@@ -6,7 +6,7 @@ import {
 } from "../../../src/slack/admission.ts";
 import type { Identity } from "../../../src/slack/outgoing.ts";
 
-const ALONE: Identity = { userId: "U0", teamId: "T1", enterpriseId: undefined, botId: "B0" };
+const ALONE: Identity = { userId: "U0", teamId: "T1", enterpriseId: undefined };
 const IN_GRID: Identity = { ...ALONE, enterpriseId: "E1" };
 
 type Case = {

@@ -122,8 +122,8 @@ describe("our own messages", () => {
 describe("the other calls", () => {
   it("say who we are", async () => {
     await using desk = await open();
-    const { userId, teamId, botId, enterpriseId } = await desk.outgoing.whoAmI();
-    expect([userId, teamId, botId].every((id) => /^[UTB][A-Z0-9]+$/u.test(id))).toBe(true);
+    const { userId, teamId, enterpriseId } = await desk.outgoing.whoAmI();
+    expect([userId, teamId].every((id) => /^[UT][A-Z0-9]+$/u.test(id))).toBe(true);
     expect(enterpriseId).toBeUndefined();
   });
 

@@ -91,9 +91,14 @@ function handleLogin(mount: keyof typeof METHODS, { access, body, now }: RouteCo
   return issued === undefined ? refusal : authResponse(issued);
 }
 
-function authResponse({ token, role, ttlSeconds }: IssuedToken): SimulatedResponse {
+function authResponse({ token, role }: IssuedToken): SimulatedResponse {
   return raw({
-    auth: { client_token: token, lease_duration: ttlSeconds, renewable: role.renewable ?? true, token_type: "service" },
+    auth: {
+      client_token: token,
+      lease_duration: role.ttlSeconds,
+      renewable: role.renewable ?? true,
+      token_type: "service",
+    },
   });
 }
 

@@ -86,7 +86,7 @@ listen(
   ) as unknown as App,
   {
     bot,
-    identity: async () => ({ userId: "U0BOT", teamId: "T1", enterpriseId: undefined, botId: "B1" }),
+    identity: async () => ({ userId: "U0BOT", teamId: "T1", enterpriseId: undefined }),
     track: (task) => void work.push(task),
     ackBudgetMs: 60_000,
     delayNoticeMs: 60_000,
