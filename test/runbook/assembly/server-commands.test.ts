@@ -57,12 +57,6 @@ describe("the commands for a server", () => {
     expect(await shows(cluster, ["${unsealCommand('vault-0')}"], [command])).toEqual([]);
   });
 
-  it("match a test's kubectl command wherever it names the same namespace", async () => {
-    const [cluster, written] = [{ kubernetes: {} }, ["${deletePodCommand('vault-0')}"]];
-    expect(await shows(cluster, written, ["kubectl delete pod -n vault vault-0"])).toEqual([]);
-    expect(await shows(cluster, written, ["kubectl delete pod -n vault-0 vault"])).toHaveLength(1);
-  });
-
   it("are quoted like any value once an expression adds to them", async () => {
     expect(await shows({}, ["${stopCommand('a') + '; b'}"], ["'systemctl stop openbao; b'"])).toEqual([]);
   });

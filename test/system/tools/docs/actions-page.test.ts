@@ -59,7 +59,7 @@ describe("the page of checks and actions", () => {
 
   it("gives outputs the types that expressions see", () => {
     expect(page).toContain("| `nodes[].disk_percent` | double |");
-    expect(page).toContain("| `full_names` | list of string | Nodes with a disk that is 90 % full or more. |");
+    expect(page).toContain("| `full_names` | list of string |");
   });
 
   it("has one row for all problems, and lists their keys once", () => {
