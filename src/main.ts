@@ -2,11 +2,14 @@
 import { enableCompileCache } from "node:module";
 import { cacheFolder, isBuilt } from "./lib/package/files.ts";
 import { mapCrashes } from "./lib/package/map-crashes.ts";
+import { deferOptimizing } from "./lib/package/optimizer.ts";
 import { keepHeapSmall } from "./lib/package/small-heap.ts";
 
 // Set the V8 flags before enabling the compile cache, because cached code is valid only for the same flags.
 const isServer = process.argv.includes("serve");
 if (isServer) keepHeapSmall(`${process.execArgv.join(" ")} ${process.env["NODE_OPTIONS"] ?? ""}`);
+// A checkout needs the compilers at once, to strip the types from its sources.
+if (isServer && isBuilt) deferOptimizing();
 // Must come before the program is loaded, so that later starts compile nothing. An installed server enables the
 // cache only if it has a store, because the exporter alone writes no file.
 if (!isServer || !isBuilt) enableCompileCache(cacheFolder);

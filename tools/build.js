@@ -36,12 +36,26 @@ const installed = Object.keys(dependencies).filter((name) => !bundledIntoDist.in
 const OPTIONAL = ["supports-color"];
 
 /**
+ * Gives node-vault an empty module for axios. It imports axios at once, but never calls it, because
+ * src/vault/node-vault.ts replaces its HTTP layer.
+ */
+const withoutAxios = {
+  name: "without-axios",
+  resolveId: {
+    filter: { id: /^axios$/u },
+    handler: (_id, importer) => (importer.split(sep).includes("node-vault") ? "\0no-axios" : null),
+  },
+  load: { filter: { id: /^\0no-axios$/u }, handler: () => "" },
+};
+
+/**
  * The stages in which `serve` loads its code, each with its entry files. Each stage becomes one chunk, with every
  * import that no earlier stage has. One chunk per lazy import would give a hundred chunks, and make the start a third
  * slower.
  */
 const STEPS = {
-  files: ["lib/package/files.ts"],
+  // main.ts imports these before it sets the flags of V8, so they must not share a chunk with the program.
+  files: ["lib/package/files.ts", "lib/package/optimizer.ts"],
   cli: ["cli/main.ts", "cli/subcommands/serve.ts"],
   // `audit-log search` shares these files with the next two stages. Their own chunk lets it start without those stages.
   text: ["app/system.ts", "lib/json.ts", "lib/nearest.ts", "lib/decode-text.ts", "lib/redact-server-text.ts"],
@@ -87,6 +101,7 @@ async function bundle(entries, base, dir, groups = []) {
     input: Object.fromEntries(entries.map((path) => [path.replace(/[.]ts$/u, ""), join(base, path)])),
     external: [...installed, ...OPTIONAL].map((name) => new RegExp(`^${name}(?:/|$)`, "u")),
     platform: "node",
+    plugins: [withoutAxios],
     // No warning for a lazy import of a file that `serve` loads anyway. In a checkout, it still speeds up other
     // subcommands.
     checks: { ineffectiveDynamicImport: false },

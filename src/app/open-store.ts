@@ -2,6 +2,7 @@ import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { DEFAULT_STORE_PATH, isStoreFile, type StoreConfig } from "../config/sections/store.ts";
 import { refusal } from "../lib/failure.ts";
+import { startOptimizing } from "../lib/package/optimizer.ts";
 import { openSqliteStore } from "../runs/store/sqlite/open.ts";
 import { probeFile, type StoreFileState } from "../runs/store/sqlite/probe-file.ts";
 import { probeSqliteWrite } from "../runs/store/sqlite/probe-write.ts";
@@ -11,6 +12,8 @@ import { systemClock } from "./system.ts";
 
 /** Opens the SQLite file or the PostgreSQL database, whose driver is loaded only if needed. Throws `FailureError`. */
 export async function openStore(config: StoreConfig, options: OpenStoreOptions): Promise<Store> {
+  // What needs a store, such as following an audit log, must be fast from its first second.
+  startOptimizing();
   const store = await connect(config, options);
   try {
     if ((await store.records.get(RESTORED.key)) === RESTORED.value) {

@@ -10,7 +10,7 @@ export type NodeVault = (path: string, options: RequestOptions) => Promise<WireR
 
 let library: Promise<{ readonly default: typeof NodeVaultLibrary }> | undefined;
 
-/** Loaded with the first call, because it brings axios and would slow down the start. */
+/** Loaded with the first call, because it would slow down the start. */
 export async function loadNodeVault(): Promise<typeof NodeVaultLibrary> {
   return (await (library ??= import("node-vault"))).default;
 }

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { lru } from "tiny-lru";
 import { programFile } from "../../lib/package/files.ts";
+import { startOptimizing } from "../../lib/package/optimizer.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { BcryptRequest } from "./bcrypt-thread.ts";
 
@@ -66,6 +67,8 @@ type CompareHash = (password: string, hash: string) => Promise<boolean>;
 export function createCompareHash(): CompareHash {
   let thread: Worker | undefined;
   return async (password, hash) => {
+    // Without the optimizing compilers, one hash takes seconds.
+    startOptimizing();
     thread ??= new Worker(programFile("web/server/bcrypt-thread.ts"));
     thread.unref();
     try {
