@@ -13,21 +13,39 @@ export const CONTENT_TYPES: Readonly<Record<PageFormat, string>> = {
 /** OpenMetrics treats a page without its end marker as truncated. */
 export const PAGE_END: Readonly<Record<PageFormat, string>> = { text: "", openmetrics: "# EOF\n" };
 
+/** What prom-client writes between two families. */
+const SEPARATORS: Readonly<Record<PageFormat, string>> = { text: "\n", openmetrics: "" };
+
+/** The last text of each family by its name, and what it was written from. Most are the same at every scrape. */
+const lastWritten = new Map<string, { readonly source: string; readonly text: string }>();
+
+let library: Promise<typeof Prometheus> | undefined;
+
 /**
- * Writes families, without the page's end marker. Each page has a registry of its own, so no series outlives the scrape
- * that found it. Families without samples are left out instead of showing 0. Throws for an invalid name.
+ * Writes families, without the page's end marker. Families without samples are left out instead of showing 0. Throws
+ * for an invalid name.
  */
 export async function expose(families: readonly ExposedFamily[], format: PageFormat = "text"): Promise<string> {
-  const shown = families.filter(({ samples }) => samples.length > 0);
-  if (shown.length === 0) return "";
-  const prometheus = await import("prom-client");
+  const texts: string[] = [];
+  for (const family of families.filter(({ samples }) => samples.length > 0)) {
+    // JSON alone would not tell NaN from the infinities.
+    const source = format + JSON.stringify(family) + family.samples.map(({ value }) => value).join();
+    const last = lastWritten.get(family.name);
+    const text = last?.source === source ? last.text : await write(family, format);
+    if (last?.source !== source) lastWritten.set(family.name, { source, text });
+    texts.push(text);
+  }
+  return texts.join(SEPARATORS[format]);
+}
+
+/** The family gets a registry of its own, so no series outlives the scrape that found it. */
+async function write(family: ExposedFamily, format: PageFormat): Promise<string> {
+  const prometheus = await (library ??= import("prom-client"));
   const registry = new prometheus.Registry<Prometheus.RegistryContentType>();
   if (format === "openmetrics") registry.setContentType(prometheus.Registry.OPENMETRICS_CONTENT_TYPE);
-  for (const family of shown) {
-    // OpenMetrics wants a quote in a help text escaped, and prom-client does not do that.
-    const help = format === "openmetrics" ? family.help.replaceAll('"', "'") : family.help;
-    registry.registerMetric(metricOf(prometheus, { ...family, help }));
-  }
+  // OpenMetrics wants a quote in a help text escaped, and prom-client does not do that.
+  const help = format === "openmetrics" ? family.help.replaceAll('"', "'") : family.help;
+  registry.registerMetric(metricOf(prometheus, { ...family, help }));
   const page = await registry.metrics();
   return page.slice(0, page.length - PAGE_END[format].length);
 }

@@ -46,6 +46,24 @@ sealwatch_something{a="b"} 100000003
     expect(page.match(/^sealwatch.*/gmu)).toEqual(["sealwatch_something 2"]);
   });
 
+  it("writes a family anew when anything in it has changed", async () => {
+    const samples = [1, Infinity, -Infinity].map((value) => ({ value }));
+    const versions = [...samples, { labels: { a: "b" }, value: -Infinity }].map((each) => family({ samples: [each] }));
+    const pages = await Array.fromAsync([...versions, family({}), family({ help: "Other." })], (each) =>
+      expose([each]),
+    );
+
+    expect(pages.map((page) => page.split("\n")[2]?.replace("sealwatch_something", ""))).toEqual([
+      " 1",
+      " +Inf",
+      " -Inf",
+      '{a="b"} -Inf',
+      " 1",
+      " 1",
+    ]);
+    expect(pages.at(-1)).toContain("Other.");
+  });
+
   it("invents no 0 for a family that has no sample", async () => {
     expect(await expose([family({ samples: [] })])).toBe("");
   });
