@@ -55,7 +55,7 @@ const MAX_INTERVAL_MS = 300_000;
 const HEALTH_SAMPLES = 5;
 
 /** Leaves out `sys/`, where snapshots, logs and profiles are slow by nature. */
-const ROUTE = /^vault_route_(?<route>(?!.*_sys__count$).+)__count$/u;
+const ROUTE = /^vault_route_((?!.*_sys__count$).+)__count$/u;
 
 export const latency = defineFact<Latency>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
@@ -86,7 +86,7 @@ export function updateLatency(last: Latency | undefined, reading: LatencyReading
   if (ofLeader !== undefined && readAt - ofLeader.readAt < MIN_INTERVAL_MS) return ofLeader;
   const after = totalsOf(samples);
   // A new leader has other counters, and its first seconds say nothing about its speed.
-  const before = ofLeader === undefined ? after : new Map(Object.entries(ofLeader.totals));
+  const before = ofLeader === undefined ? after : { get: (name: string) => ofLeader.totals[name] };
   const { readAt: from, healthMs } = recent ?? { readAt, healthMs: [] };
   const windows = {
     past: { before: new Map(), after, seconds: 0 },
@@ -137,21 +137,23 @@ function updateRoutes(
   last: Latency["routes"] | undefined,
   { past, window, span, thresholds }: Windows,
 ): Latency["routes"] {
-  const routes = [...past.after.keys()].flatMap((name) => ROUTE.exec(name)?.groups?.["route"] ?? []);
-  return Object.fromEntries(
-    routes.map((route) => {
-      const timer = [`vault_route_${route}_`];
-      const all = spentOn(past, timer);
-      const first = { usualMs: averageMs(all), intervals: all.count >= KNOWN_REQUESTS ? KNOWN_INTERVALS : 1 };
-      const known = withoutGap(last?.[route], span);
-      const interval = {
-        ...span,
-        spent: spentOn(window, timer),
-        noticeableMs: 1000 * thresholds.requestLatencySeconds,
-      };
-      return [route, known === undefined ? first : updateTiming(known, interval)];
-    }),
-  );
+  const noticeableMs = 1000 * thresholds.requestLatencySeconds;
+  const routes: Record<string, Timing> = {};
+  for (const name of past.after.keys()) {
+    const route = ROUTE.exec(name)?.[1];
+    if (route === undefined) continue;
+    const timer = [`vault_route_${route}_`];
+    const known = withoutGap(last?.[route], span);
+    routes[route] =
+      known === undefined
+        ? firstTiming(spentOn(past, timer))
+        : updateTiming(known, { ...span, spent: spentOn(window, timer), noticeableMs });
+  }
+  return routes;
+}
+
+function firstTiming(all: TimeSpent): Timing {
+  return { usualMs: averageMs(all), intervals: all.count >= KNOWN_REQUESTS ? KNOWN_INTERVALS : 1 };
 }
 
 type HeldCause = Pick<Latency, "cause" | "isCauseDoubted">;

@@ -117,7 +117,7 @@ export function medianMs({ ms }: RequestTimings): number | undefined {
 const DEVICE = /^vault_audit_(?<name>.+)_log_(?:request|response)_count$/u;
 
 /** Two readings of one node's metrics, `seconds` apart. */
-export type MetricsWindow = { readonly before: Totals; readonly after: Totals; readonly seconds: number };
+export type MetricsWindow = { readonly before: Pick<Totals, "get">; readonly after: Totals; readonly seconds: number };
 
 export function metricsBetween(between: MetricsWindow): LeaderMetrics {
   const { after, seconds } = between;
@@ -155,10 +155,17 @@ export function metricsBetween(between: MetricsWindow): LeaderMetrics {
 }
 
 export function spentOn(between: MetricsWindow, names: readonly string[]): TimeSpent {
-  const each = names.map((name) => ({ count: delta(between, `${name}_count`), ms: delta(between, `${name}_sum`) }));
-  // After a restart the counters start at zero, so a negative difference is ignored.
-  const fit = each.filter(({ count, ms }) => count >= 0 && ms >= 0);
-  return { count: sum(fit.map(({ count }) => count)), ms: sum(fit.map(({ ms }) => ms)) };
+  const spent = { count: 0, ms: 0 };
+  for (const name of names) {
+    const count = delta(between, `${name}_count`);
+    const ms = delta(between, `${name}_sum`);
+    // After a restart the counters start at zero, so a negative difference is ignored.
+    if (count >= 0 && ms >= 0) {
+      spent.count += count;
+      spent.ms += ms;
+    }
+  }
+  return spent;
 }
 
 /** Requests per second on a mount; undefined if the server does not count them. */
@@ -172,7 +179,8 @@ export function requestsOnMount(between: MetricsWindow, mount: string): number |
 }
 
 function slowestDevice(between: MetricsWindow): LeaderMetrics["slowestDevice"] {
-  const names = new Set([...between.after.keys()].flatMap((name) => DEVICE.exec(name)?.groups?.["name"] ?? []));
+  const timers = [...between.after.keys()].filter((name) => name.startsWith("vault_audit_"));
+  const names = new Set(timers.flatMap((name) => DEVICE.exec(name)?.groups?.["name"] ?? []));
   const devices = [...names].map((name) => ({
     name: name.replace(/_$/u, ""),
     spent: spentOn(between, [`vault_audit_${name}_log_request`, `vault_audit_${name}_log_response`]),
@@ -181,7 +189,7 @@ function slowestDevice(between: MetricsWindow): LeaderMetrics["slowestDevice"] {
 }
 
 function rate(between: MetricsWindow, name: string): number {
-  return between.seconds === 0 || !between.before.has(name) ? 0 : delta(between, name) / between.seconds;
+  return between.seconds === 0 || between.before.get(name) === undefined ? 0 : delta(between, name) / between.seconds;
 }
 
 function delta({ before, after }: MetricsWindow, name: string): number {

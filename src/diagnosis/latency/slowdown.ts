@@ -56,7 +56,7 @@ const NEW_NORMAL_MS = 86_400_000;
 export function updateTiming(before: Timing, interval: Interval): Timing {
   const { spent, to, noticeableMs } = interval;
   const { usualMs, intervals, slowdown } = before;
-  if (spent.count === 0) return to - (before.recent?.at ?? 0) < RECENT_MS ? before : { usualMs, intervals };
+  if (spent.count === 0) return to - (before.recent?.at ?? to) < RECENT_MS ? before : { usualMs, intervals };
   const recent = { ms: averageMs(spent), at: to };
   const limitMs = Math.max(noticeableMs, TIMES_USUAL * (slowdown?.usualMs ?? usualMs));
   // A confirmed slowdown continues down to half of the limit, so that it does not flap.

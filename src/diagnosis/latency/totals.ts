@@ -52,9 +52,11 @@ const OF_MANY = /^(?:route_[a-z]+_.+_|audit_.+__log_(?:request|response))_(?:cou
 
 export function totalsOf(samples: readonly NativeSample[]): Totals {
   const totals = new Map<string, number>();
-  for (const { name, labels, value } of samples)
-    if (labels["quantile"] === undefined && (EXACT.has(name) || OF_MANY.test(name)))
-      totals.set(`vault_${name}`, (totals.get(`vault_${name}`) ?? 0) + value);
+  for (const { name, labels, value } of samples) {
+    if (labels["quantile"] !== undefined || !(OF_MANY.test(name) || EXACT.has(name))) continue;
+    const defaultName = `vault_${name}`;
+    totals.set(defaultName, (totals.get(defaultName) ?? 0) + value);
+  }
   return totals;
 }
 

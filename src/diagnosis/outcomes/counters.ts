@@ -64,7 +64,7 @@ export function keyOf(path: string): string {
  * restarts it at 0. Without `before`, the growth is everything that the leader has counted.
  */
 export function readGrowth(samples: readonly NativeSample[], before: Totals = {}): { totals: Totals; growth: Growth } {
-  const totals = new Map<string, number>();
+  const totals: Record<string, number> = {};
   const mounts = new Map<string, MountGrowth>();
   const rest: NativeSample[] = [];
   for (const { name, host, labels, value } of samples) {
@@ -73,21 +73,22 @@ export function readGrowth(samples: readonly NativeSample[], before: Totals = {}
     const series = route === null ? [name, ...Object.values(labels)].join(" ") : name;
     const last = before[series] ?? 0;
     const more = value < last ? value : value - last;
-    totals.set(series, value);
+    totals[series] = value;
     if (route === null) rest.push({ name, labels, value: more });
     else addRoute(mounts, route, more);
   }
-  return {
-    totals: Object.fromEntries(totals),
-    growth: { mounts, kinds: addResults(mounts, rest), ...ofCluster(rest) },
-  };
+  return { totals, growth: { mounts, kinds: addResults(mounts, rest), ...ofCluster(rest) } };
 }
 
 function isCounted(name: string): boolean {
   return PKI.test(name) || OTHER.test(name) || Object.hasOwn(OUTPUT_BY_METRIC, name);
 }
 
-function addRoute(mounts: Map<string, MountGrowth>, [, verb, key = "", part]: RegExpExecArray, value: number): void {
+function addRoute(
+  mounts: Map<string, MountGrowth>,
+  { 1: verb, 2: key = "", 3: part }: RegExpExecArray,
+  value: number,
+): void {
   const mount = mounts.getOrInsert(key, { requests: 0, ms: 0, updates: 0, tries: 0, ok: 0, errors: 0 });
   if (part === "sum") mount.ms += value;
   else {

@@ -47,8 +47,19 @@ const OURS = /^(?:sealwatch_|nodejs_|vault_process_)/u;
 
 const mayUnderflow = fitsAny(["*_raft_storage_follower_applied_index_delta"]);
 
-/** Limits the cache of rules. Vault has a few hundred families, but a node could add a new one at every scrape. */
+/** Limits a cache of names. Vault has a few hundred families, but a node could add a new one at every scrape. */
 const MAX_CACHED = 20_000;
+
+/** Computes the result once for each name, because every scrape finds nearly the same names on a node's page. */
+export function cacheByName<T extends object | boolean>(compute: (name: string) => T): (name: string) => T {
+  const known = new Map<string, T>();
+  return (name) => {
+    const remembered = known.get(name);
+    if (remembered !== undefined) return remembered;
+    if (known.size >= MAX_CACHED) known.clear();
+    return known.getOrInsertComputed(copyOf(name), compute);
+  };
+}
 
 /**
  * Returns the rules for a family by its name. Vault's `process_*` becomes `vault_process_*`, because we have such
@@ -59,25 +70,19 @@ export function createFamilyRules({
   reserved,
   wanted = [],
 }: FamilyRulesOptions): (name: string) => FamilyRules {
-  const known = new Map<string, FamilyRules>();
   const isWanted = wantedFamilies(wanted);
-  return (name) => {
-    const remembered = known.get(name);
-    if (remembered !== undefined) return remembered;
+  return cacheByName((name): FamilyRules => {
     const isProcess = name.startsWith("process_");
     const isOurs = OURS.test(name) || reserved.has(name);
     const isExcluded = !isShown(isProcess ? `vault_${name}` : name);
-    const rules: FamilyRules = {
+    return {
       whyNot: isOurs ? "name-conflict" : isExcluded ? "excluded" : undefined,
       prefix: isProcess ? "vault_" : "",
       isLeaderOnly: isLeaderOnly(name),
       mayUnderflow: mayUnderflow(name),
       isWanted: isWanted(name),
     };
-    if (known.size >= MAX_CACHED) known.clear();
-    known.set(copyOf(name), rules);
-    return rules;
-  };
+  });
 }
 
 /**

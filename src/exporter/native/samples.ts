@@ -8,13 +8,15 @@ import type { VaultNode } from "../../vault/node.ts";
 import { createMetricNames, type ShortName } from "../../vault/telemetry/metric-names.ts";
 import { readBlocks, type Block } from "../../vault/telemetry/page-reader.ts";
 import { NAME, parseSample, type PageFamily } from "../../vault/telemetry/text-format.ts";
-import { createFamilyRules, fitsAny, type FamilyRules } from "./family-rules.ts";
+import { cacheByName, createFamilyRules, fitsAny, type FamilyRules } from "./family-rules.ts";
 
 /** The share of the deadline that is still left after waiting for a frozen node. */
 const DEADLINE_SHARE = 0.4;
 
-const SAMPLE_NAME = new RegExp(`^${NAME}`, "u");
-const PLAIN_VALUE = /^ \d{1,30}(?:\.\d*)?$/u;
+/** Its groups: 1 the name, 2 the value if the sample has neither labels nor a timestamp. */
+const SAMPLE = new RegExp(String.raw`(${NAME})(?: (\d{1,30}(?:\.\d*)?)\n)?`, "uy");
+
+const NO_LABELS = {};
 
 /** Reads the samples with these names (without the prefix) from a node's own metrics, one chunk at a time. */
 export async function nativeSamples(
@@ -53,7 +55,7 @@ const cachedMatchers = lru<Matchers>(MAX_CACHED_MATCHERS);
 function matchersOf(names: readonly string[]): Matchers {
   const key = names.join(" ");
   const matchers = cachedMatchers.get(key) ?? {
-    isWanted: fitsAny(names),
+    isWanted: cacheByName(fitsAny(names)),
     rulesOf: createFamilyRules({ isShown: () => true, reserved: new Set(), wanted: names }),
   };
   cachedMatchers.set(key, matchers);
@@ -80,14 +82,16 @@ export function createNativeCapture(names: readonly string[]): NativeCapture {
   };
   const parse = ({ family, lines }: Block, samples: NativeSample[]): void => {
     const own = knownAs(family.name, family);
-    for (const line of lines.split("\n")) {
+    for (let at = 0, end = 0; at < lines.length; at = end + 1) {
+      end = lines.indexOf("\n", at);
       // Each mount has five lines for each kind of request. Only the wanted ones are parsed.
-      if (line === "" || (own === undefined && line[family.name.length] === "{")) continue;
-      const name = SAMPLE_NAME.exec(line)?.[0];
-      if (name === undefined) continue;
+      if (own === undefined && lines[at + family.name.length] === "{") continue;
+      SAMPLE.lastIndex = at;
+      const { 1: name = "", 2: plain } = SAMPLE.exec(lines) ?? [];
       const known = name === family.name ? own : knownAs(name, family);
       if (known === undefined) continue;
-      const sample = readPlain(line.slice(name.length)) ?? parseSample(line);
+      const sample =
+        plain === undefined ? parseSample(lines.slice(at, end)) : { labels: NO_LABELS, value: Number(plain) };
       if (sample !== undefined && !Number.isNaN(sample.value))
         samples.push({ labels: sample.labels, value: sample.value, ...known });
     }
@@ -103,9 +107,4 @@ export function createNativeCapture(names: readonly string[]): NativeCapture {
       blocks.push(block);
     },
   };
-}
-
-/** Parses the text after a sample's name, if the sample has neither labels nor a timestamp. */
-function readPlain(rest: string): Pick<NativeSample, "labels" | "value"> | undefined {
-  return PLAIN_VALUE.test(rest) ? { labels: {}, value: Number(rest) } : undefined;
 }
