@@ -1,9 +1,9 @@
-/* In each 15 s, every side of cost.ts scrapes in a slot of its own. The side `undefined` is an empty slot. */
+/* In each 15 s, every side scrapes in a slot of its own. The side `undefined` is an empty slot. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { INTERVAL_MS } from "../../exporter/cached-watch.ts";
 import type { Side } from "./cost-sides.ts";
-import { processorMs, timed } from "./processes.ts";
+import { processorMs, rssMbOf, timed } from "./processes.ts";
 import { percentile } from "./report.ts";
 
 const WARM_UP = 2;
@@ -12,19 +12,20 @@ const WARM_UP = 2;
 const VAULT_WINDOW_MS = 1000;
 
 /** The measurements of one slot. `ownMs` is the side's own CPU time over a whole scrape interval. */
-export type Slot = Record<"scrapeMs" | "vaultMs" | "ownMs" | "connections", number>;
+export type Slot = Record<"scrapeMs" | "vaultMs" | "ownMs" | "connections" | "rssMb", number>;
 export type Round = ReadonlyMap<Side | undefined, Slot>;
 
 export async function takeTurns(
   cluster: OpenBaoCluster,
   sides: readonly (Side | undefined)[],
   scrapes: number,
+  warmUp = WARM_UP,
 ): Promise<readonly Round[]> {
   const readVaultMs = async () => sum(await Promise.all(cluster.nodes.map(processorMs)));
   const totals = new Map<Side | undefined, Awaited<ReturnType<typeof totalsOf>>>();
   const rounds: Round[] = [];
   let endsAt = performance.now();
-  while (rounds.length < WARM_UP + scrapes) {
+  while (rounds.length < warmUp + scrapes) {
     const round = new Map<Side | undefined, Slot>();
     for (const side of sides) {
       const vaultBefore = await readVaultMs();
@@ -40,11 +41,12 @@ export async function takeTurns(
         vaultMs,
         ownMs: now.ownMs - before.ownMs,
         connections: now.connections - before.connections,
+        rssMb: side?.pid === undefined ? 0 : await rssMbOf(side),
       });
     }
     rounds.push(round);
   }
-  return rounds.slice(WARM_UP);
+  return rounds.slice(warmUp);
 }
 
 /**

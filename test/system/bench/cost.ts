@@ -6,21 +6,19 @@
  */
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { audited, INTERVAL_MS, startCachedWatch } from "../../exporter/cached-watch.ts";
-import { buildProgram, buildRelease } from "./built.ts";
+import { buildProgram } from "./built.ts";
 import { startDirect, startExporter, type Side } from "./cost-sides.ts";
 import { figureOf, takeTurns, type Round, type Slot } from "./cost-turns.ts";
 import { rssMbOf, timed } from "./processes.ts";
 import { confidenceInterval, median, reportRow, reportLimit } from "./report.ts";
-import { grow, startBenchCluster } from "./sized-cluster.ts";
+import { EMPTY, grow, SIZES, startBenchCluster } from "./sized-cluster.ts";
 
-const BASELINE = "898a6c3e";
 const PROGRAM = "dist/main.js";
 const SCRAPES = Number(process.env["SEALWATCH_BENCH_SCRAPES"] ?? 15);
 const COUNTS = process.env["SEALWATCH_BENCH_COUNTS"] !== "off";
 
-const EMPTY = { mounts: 0, quotas: 0, leases: 0 };
-const USUAL = { name: "usual", mounts: 30, quotas: 5, leases: 2000, intervals: 40, auditMb: 150 };
-const LARGE = { name: "large", mounts: 300, quotas: 50, leases: 20_000, intervals: 250, auditMb: 250 };
+const USUAL = { name: "usual", ...SIZES.usual, intervals: 40, auditMb: 150 };
+const LARGE = { name: "large", ...SIZES.large, intervals: 250, auditMb: 250 };
 
 async function raftIndex(cluster: OpenBaoCluster): Promise<number> {
   const { body } = await cluster.call(await cluster.activeNode(), "GET", "sys/leader");
@@ -53,9 +51,8 @@ async function compare(cluster: OpenBaoCluster, size: typeof USUAL): Promise<num
   await using direct = await startDirect(cluster);
   await using control = await startDirect(cluster);
   await using ours = await startExporter(cluster, PROGRAM);
-  await using old = await startExporter(cluster, baseline);
   await using listening = size === LARGE ? await startExporter(cluster, PROGRAM, { hasListener: true }) : undefined;
-  const sides = [old, direct, ours, control, ...(listening ? [listening] : []), undefined];
+  const sides = [direct, ours, control, ...(listening ? [listening] : []), undefined];
   const rounds = await takeTurns(cluster, sides, SCRAPES);
   const what = `vault, ${size.name}`;
   const ratio = (title: string, figure: keyof Slot, [side, floor]: readonly Side[], atMost?: number): void => {
@@ -70,17 +67,10 @@ async function compare(cluster: OpenBaoCluster, size: typeof USUAL): Promise<num
       ...(atMost !== undefined && { target: { atMost } }),
     });
   };
-  const perNode = { ours: figureOf(rounds, ours, "connections") / 3, floor: figureOf(rounds, old, "connections") / 3 };
-  reportRow({
-    what: `${what}: new connections per node and scrape, beside ${BASELINE}`,
-    unit: "",
-    ...perNode,
-    target: { atMost: 1, of: "ours" },
-  });
+  reportLimit(`${what}: new connections per node and scrape`, figureOf(rounds, ours, "connections") / 3, 1, "");
   ratio("Vault's CPU above idle, beside the direct scrape", "vaultMs", [ours, direct], 1.3);
   ratio("the same for a second direct scrape, which shows the noise", "vaultMs", [control, direct]);
   if (listening) ratio("the same with a metrics listener", "vaultMs", [listening, direct], 0.5);
-  ratio(`sealwatch's CPU in 15 s, beside ${BASELINE}`, "ownMs", [ours, old], 1);
   ratio("scrape time, beside the direct scrape", "scrapeMs", [ours, direct], 2);
   const rssMb = await rssMbOf(ours);
   reportLimit(`${what}: memory`, rssMb, 150, "MB");
@@ -98,7 +88,6 @@ async function compare(cluster: OpenBaoCluster, size: typeof USUAL): Promise<num
 }
 
 await buildProgram();
-const baseline = await buildRelease(BASELINE);
 if (COUNTS) {
   await using cluster = await startBenchCluster("openbao");
   await grow(cluster, EMPTY, USUAL);

@@ -8,7 +8,7 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { isMet, lineOf, type Row } from "./report.ts";
 
-const EXPORTER = ["cost", "passthrough", "lease-walk", "backup-listing", "start"];
+const EXPORTER = ["cost", "light", "passthrough", "lease-walk", "backup-listing", "start"];
 const SLACK = ["slack-ack", "alert-card", "time-to-know", "open-runs"];
 
 const GROUPS: Readonly<Record<string, readonly string[]>> = {

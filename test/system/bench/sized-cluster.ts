@@ -7,6 +7,12 @@ import { waitUntilSettled } from "../../support/settled.ts";
 
 export type Size = { readonly mounts: number; readonly quotas: number; readonly leases: number };
 
+export const EMPTY: Size = { mounts: 0, quotas: 0, leases: 0 };
+export const SIZES = {
+  usual: { mounts: 30, quotas: 5, leases: 2000 },
+  large: { mounts: 300, quotas: 50, leases: 20_000 },
+} as const;
+
 const AT_ONCE = 50;
 
 /** The second listener of a node of Vault, which serves its metrics without a token. */
