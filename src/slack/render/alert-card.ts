@@ -239,7 +239,7 @@ function nodeText(node: string | undefined, alerts: readonly SignedAlert[], name
 
 function causeTexts({ cause, group }: AlertCard): readonly string[] {
   const isShown = group.alerts.some(({ annotations }) => alertText(annotations, "summary") === cause);
-  return cause === undefined || isShown ? [] : [`:mag: ${line(cause, SUMMARY)}`];
+  return cause === undefined || isShown ? [] : [line(cause, SUMMARY)];
 }
 
 /** A run in the card's own thread already shows the step. */
