@@ -50,6 +50,7 @@ async function compare(size: keyof typeof SIZES, warmUp: number): Promise<void> 
 }
 
 await compare("usual", 3);
-await grow(cluster, SIZES.usual, SIZES.large);
+// More leases would take minutes to make, and by default sealwatch reads only their number.
+await grow(cluster, SIZES.usual, { ...SIZES.large, leases: SIZES.usual.leases });
 // The processes keep running, so they need less time to warm up again.
 await compare("large", 2);
