@@ -61,6 +61,8 @@ export function createBackupWatches(
       drills: destination.storage && drills && createDrillWatch(() => drills.get(cluster, backup.name), systemTimers),
       drillEveryMs,
       refreshMs: backup.refresh,
+      // A server has drill records exactly if it has a store.
+      verifiesFirst: environment.records !== undefined && drills === undefined,
       clock: systemClock,
       timers: systemTimers,
       logger,

@@ -1,4 +1,5 @@
 import type { ActionServices, PollCluster } from "../actions/services.ts";
+import type { BackupWatch } from "../backup/watch.ts";
 import { storedName } from "../config/environment.ts";
 import type { Config } from "../config/schema.ts";
 import { DIAGNOSIS_NATIVE, type Diagnosis } from "../diagnosis/diagnosis.ts";
@@ -8,10 +9,11 @@ import type { DiagnosisStore } from "../diagnosis/stored-memory.ts";
 import { createReads } from "../exporter/cluster-reads.ts";
 import { wait, type Clock } from "../lib/clock.ts";
 import { silentLogger } from "../lib/logger.ts";
-import type { ClusterIdentity, IdentityMemory } from "../vault/cluster.ts";
+import type { ClusterIdentity, IdentityMemory, VaultCluster } from "../vault/cluster.ts";
 import type { ReaderKind } from "../vault/response-cache.ts";
 import { waitBriefly, openDiagnosis, type Diagnoses, type DiagnosisOptions } from "./open-diagnosis.ts";
 import { systemClock, systemTimers } from "./system.ts";
+import { usesStore } from "./uses-store.ts";
 import { peekStore, viewUnopened } from "./view-store.ts";
 
 /** Gives each call 2 s. It must be short, because people ask exactly when a node hangs. */
@@ -63,19 +65,46 @@ export function createTerminalDiagnosis(config: Config, env: DiagnosisOptions["e
   const { identityMemory, list } = peekClusters(config, env);
   const options = { env, logger: silentLogger };
   const view = viewUnopened(config.store, options);
-  const { forStatus, features } = openDiagnosis({ ...options, config: () => config, memories: { list }, view });
+  const { listings, listIfDue } = createOwnListings(config, env);
+  const { forStatus, features } = openDiagnosis({
+    ...options,
+    config: () => config,
+    memories: { list },
+    view,
+    listings,
+  });
   const pollOnce = createPollCluster(forStatus, systemClock, TERMINAL_POLL_TIMEOUT_MS);
   return {
     identityMemory,
     features,
-    poll: async (cluster, call) =>
-      await pollUntilDecided(async () => await pollOnce(cluster, call), {
+    poll: async (cluster, call) => {
+      await listIfDue(cluster);
+      return await pollUntilDecided(async () => await pollOnce(cluster, call), {
         ...call,
         clock: systemClock,
         timers: systemTimers,
-      }),
+      });
+    },
     readAnew: createReadAnew({ ...options, config: () => config, view }),
   };
+}
+
+/** `status --watch` lists again after this time, as the server does by default. */
+const LIST_EVERY_MS = 300_000;
+
+/** The server hands its listings of the backups over through the store. Without one, a terminal lists them itself. */
+function createOwnListings(config: Config, env: DiagnosisOptions["env"]) {
+  const listings = new Map<string, readonly BackupWatch[]>();
+  const listedAt = new Map<string, number>();
+  const listIfDue = async (cluster: VaultCluster): Promise<void> => {
+    const backups = config.clusters.find(({ name }) => name === cluster.name)?.backups ?? [];
+    const isDue = systemClock.now() - (listedAt.get(cluster.name) ?? 0) >= LIST_EVERY_MS;
+    if (backups.length === 0 || !isDue || usesStore({ config })) return;
+    listedAt.set(cluster.name, systemClock.now());
+    const { listOnce } = await import("./list-backups.ts");
+    listings.set(cluster.name, await Promise.all(backups.map(async (backup) => await listOnce(cluster, backup, env))));
+  };
+  return { listings, listIfDue };
 }
 
 /** Ignores stored state and cached responses, and polls until every PKI mount and token has been read. */

@@ -26,6 +26,8 @@ import { usesStore } from "./uses-store.ts";
 
 /** Flags of `serve`; they take precedence over the configuration. */
 export type ServeFlags = {
+  /** Instead of `listen`. */
+  readonly listen?: string | undefined;
   /** Instead of `exporter.webConfigFile`. */
   readonly webConfigFile?: string | undefined;
   /** A second address or Unix socket that serves only `/-/healthy` and `/-/ready`, without TLS or login. */

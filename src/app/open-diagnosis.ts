@@ -35,6 +35,8 @@ export type DiagnosisOptions = {
   readonly memories: Pick<DiagnosisStore, "list"> & Partial<DiagnosisStore>;
   readonly view: ViewStore;
   readonly records?: Sources["records"];
+  /** The listings that a terminal has made itself, by cluster. */
+  readonly listings?: ReadonlyMap<string, readonly BackupWatch[]>;
   /** Only the server has watches. Any other process reads the state that the server stores. */
   readonly watches?: {
     readonly backups: readonly BackupWatch[];
@@ -161,8 +163,10 @@ export async function waitBriefly(reading: Promise<unknown>): Promise<void> {
   await abortable(reading, timeoutSignal(RECALL_MS)).catch(() => undefined);
 }
 
-function backupsOf({ config, watches }: DiagnosisOptions, name: string): Sources["backups"] {
+function backupsOf({ config, watches, listings }: DiagnosisOptions, name: string): Sources["backups"] {
   if (watches !== undefined) return () => watches.backups.filter(({ cluster }) => cluster === name);
+  const listed = listings?.get(name);
+  if (listed !== undefined) return () => listed;
   return config().clusters.some((each) => each.name === name && each.backups.length > 0) ? undefined : () => [];
 }
 

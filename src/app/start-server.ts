@@ -34,14 +34,14 @@ export type ServerContext = MonitoringContext & {
 /** Starts the main server, then the one for health checks. Throws if the main one cannot listen. */
 export async function startServer(context: ServerContext, flags: ServeFlags = {}): Promise<HttpServer> {
   const { config, reloadable, logger, exporter, reload, slackRouter, bot, parts } = context;
-  const { healthListen, allowedHosts = "" } = flags;
+  const { healthListen, allowedHosts = "", listen = config.listen } = flags;
   const healthAddress = healthListen === undefined || healthListen === "" ? undefined : parseHealthListen(healthListen);
   const ready = createReadiness({ config, bot: () => bot.slack, clock: systemClock });
   // Loaded on the first request, so that a pure exporter never loads the pages.
   const web = cacheFirstSuccess(async () => await (await import("./open-web.ts")).openWeb(context, server.address));
   const hasRole = async (request: Request, role: Role): Promise<boolean> =>
     config.signIn !== undefined && (await (await web()).hasRole(request, role));
-  const hosts = hostNames(config, allowedHosts);
+  const hosts = hostNames({ ...config, listen }, allowedHosts);
   const admission = createAdmission({ hosts, hasRole });
   const lifecycle = createLifecycleRouter({
     ready,
@@ -57,7 +57,7 @@ export async function startServer(context: ServerContext, flags: ServeFlags = {}
   });
   const slack = config.slack?.mode === "http" ? [slackRouter.router] : [];
   const server: HttpServer = await startHttpServer({
-    listen: config.listen,
+    listen,
     externalUrl: config.externalUrl,
     routers: [
       admission,

@@ -1,5 +1,5 @@
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
-import { withDeadline } from "../lib/deadline.ts";
+import { finishesInTime, withDeadline } from "../lib/deadline.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { FailureError, toFailure, type Failure } from "../lib/failure.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
@@ -48,6 +48,8 @@ type WatchOptions = Omit<BackupWatch, "destination" | "state" | "start" | "listN
   readonly destination: BackupDestination;
   /** From the end of one listing to the start of the next. */
   readonly refreshMs: number;
+  /** Without a store, a restart forgets which backups are corrupt. The first listing then waits for its verification. */
+  readonly verifiesFirst?: boolean;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger?: Logger;
@@ -59,6 +61,9 @@ const LISTING_TIMEOUT_MS = 120_000;
 /** Longest pause after a failure, so that a single hiccup does not last the 15 minutes that fire VaultBackupStale. */
 const RETRY_MS = 300_000;
 
+/** How long the first listing waits with `verifiesFirst`. */
+const FIRST_VERIFICATION_MS = 60_000;
+
 const UNLISTED: BackupState = {
   listing: undefined,
   failure: undefined,
@@ -68,7 +73,7 @@ const UNLISTED: BackupState = {
 };
 
 export function createBackupWatch(options: WatchOptions): BackupWatch {
-  const { refreshMs, destination, clock, timers, logger: _logger, ...shown } = options;
+  const { refreshMs, destination, clock, timers, logger: _logger, verifiesFirst: _first, ...shown } = options;
   const { verifier, drills } = shown;
   const listInTime = listWithTimeout(destination, timers);
   let state = UNLISTED;
@@ -78,8 +83,10 @@ export function createBackupWatch(options: WatchOptions): BackupWatch {
     const before = state;
     try {
       const [listing] = await Promise.all([listInTime(stopped), verifier?.loadCorruptFiles()]);
+      const verified = verifier?.verify(listing);
+      if (options.verifiesFirst === true && before.listedAt === undefined && verified !== undefined)
+        await finishesInTime(verified, { timers, timeoutMs: FIRST_VERIFICATION_MS, signal: stopped });
       state = { ...state, listing, failure: undefined, listedAt: beganAt };
-      void verifier?.verify(listing);
     } catch (error) {
       if (stopped.aborted) return refreshMs;
       state = { ...state, listing: undefined, failure: toFailure(error), failures: state.failures + 1 };

@@ -1,7 +1,7 @@
 import { Option, type Command } from "commander";
 import type { ShipperName } from "./init/log-shippers.ts";
 import type { InitFlags } from "./init/questions.ts";
-import { collect, type Cli } from "./options.ts";
+import { backupIntervalOption, backupsOption, collect, type Cli } from "./options.ts";
 
 const SHIPPERS: readonly ShipperName[] = ["opentelemetry", "fluent-bit", "vector", "syslog-ng"];
 
@@ -12,9 +12,19 @@ function shipperOption(): Option {
   ).choices(SHIPPERS);
 }
 
+function exporterOnlyOption(): Option {
+  return new Option(
+    "--exporter-only",
+    "Set up only the metrics and the alerts, with one policy that only reads. It needs no approver",
+  );
+}
+
 export function addInitCommand(program: Command, cli: Cli): void {
   program
     .command("init")
+    .addOption(exporterOnlyOption())
+    .addOption(backupsOption())
+    .addOption(backupIntervalOption())
     .option(
       "--approver <name>",
       "Let this person approve changes. With Slack, write NAME=MEMBER_ID. Repeat this option for each person. The first person becomes the admin",
@@ -57,7 +67,7 @@ export function addInitCommand(program: Command, cli: Cli): void {
     )
     .option(
       "--external-url <url>",
-      "Set the https address at which people reach sealwatch. Default: a loopback address",
+      "Set the address at which people reach sealwatch. It needs https, except with --exporter-only. Default: a loopback address",
     )
     .option(
       "--helm <namespace>",

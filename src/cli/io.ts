@@ -5,6 +5,8 @@ import { LineReader, type AskOptions } from "./line-reader.ts";
 
 /** The terminal. `out` and `err` redact secrets as a last line of defence. */
 export type Io = {
+  /** Nobody can start a run, so advice names the command that shows a runbook. */
+  readonly isExporterOnly?: boolean;
   /** Prints a line of the result. */
   readonly out: (line: string) => void;
   /**
@@ -36,7 +38,7 @@ export type Io = {
 
 export const EXIT = { fine: 0, failed: 1, badInput: 2 } as const;
 
-export type Advising = Pick<Io, "completeCommands">;
+export type Advising = Pick<Io, "completeCommands" | "isExporterOnly">;
 
 /** Applies `io.completeCommands` to the text, if this terminal has that function. */
 export function completeCommands(io: Advising, text: string, isForOthers = false): string {

@@ -1,6 +1,7 @@
 import { isAbsolute } from "node:path";
 import { trimSlashes } from "../lib/slashes.ts";
 import type { Settings } from "../app/load-settings.ts";
+import { isExporterOnly } from "../config/exporter-only.ts";
 import type { Auth } from "../config/sections/auth.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { renderPolicy } from "../vocabulary/vault-policy.ts";
@@ -89,9 +90,11 @@ function rolesOf({ auth, operator, backups, namespace }: ClusterConfig, method: 
   return [...Map.groupBy(logins, (login) => [login.namespace, login.mount, login.role].join(" ")).values()];
 }
 
-/** `settings` must contain exactly one cluster. */
-export function loginScript(settings: Settings, { account, clusterId }: ScriptOptions): string {
-  const { clusters } = settings.config;
+/** The settings must contain exactly one cluster. The exporter alone gets no rights for runbooks. */
+export function loginScript(given: Settings, { account, clusterId }: ScriptOptions): string {
+  const { clusters } = given.config;
+  const isUnused = isExporterOnly(given.config) && clusters.every(({ operator }) => operator === undefined);
+  const settings = isUnused ? { ...given, runbooks: new Map() } : given;
   const program = programOf(clusters);
   const roles = clusters.flatMap((cluster) => rolesOf(cluster, account === undefined ? "approle" : "kubernetes"));
   const isMovable = roles.flatMap(secretFilesOf).some((file) => !isAbsolute(file));

@@ -13,7 +13,15 @@ import { addIncidentsCommand } from "./incidents-command.ts";
 import { addInitCommand } from "./init-command.ts";
 import { type Io, EXIT, reportFailure } from "./io.ts";
 import type { LoginFlags } from "./login-script.ts";
-import { collect, configOption, jsonOption, type Cli, type WithConfig } from "./options.ts";
+import {
+  backupIntervalOption,
+  backupsOption,
+  collect,
+  configOption,
+  jsonOption,
+  type Cli,
+  type WithConfig,
+} from "./options.ts";
 import { addPeopleCommands } from "./people-commands.ts";
 import { addReportCommands } from "./report-commands.ts";
 import { addRunCommands } from "./run-commands.ts";
@@ -89,6 +97,9 @@ function addServerCommands(program: Command, cli: Cli): void {
   program
     .command("serve")
     .addOption(configOption(env))
+    .addOption(backupsOption())
+    .addOption(backupIntervalOption())
+    .option("--listen <host:port>", "Listen on this address. It overrides `listen`, whose default is 127.0.0.1:9410")
     .option(
       "--web-config-file <file>",
       "Read the TLS and basic auth settings from this file, in the format of Prometheus' exporter-toolkit. It overrides `exporter.webConfigFile`",

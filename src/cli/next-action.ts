@@ -1,13 +1,21 @@
+import type { ConfigSettings } from "../app/load-settings.ts";
+import { isExporterOnly } from "../config/exporter-only.ts";
 import type { LogQuote } from "../diagnosis/logs/log-quote.ts";
 import { runCommand, type NextAction } from "../diagnosis/advice/next-action.ts";
 import { quotesAbove } from "../vocabulary/select-quotes.ts";
-import { completeCommands, type Advising } from "./io.ts";
+import { completeCommands, type Advising, type Io } from "./io.ts";
+
+/** Without a configuration file, a terminal can still start the runbooks that only read. */
+export function withAdviceFor(io: Io, { config, leftOut }: ConfigSettings): Io {
+  return config.isImplicit !== true && isExporterOnly(config, leftOut) ? { ...io, isExporterOnly: true } : io;
+}
 
 /** The lines that `status` and `doctor` print for the next action: first the quoted log lines, then the action. */
 export function nextActionLines(action: NextAction | undefined, io: Advising = {}): readonly string[] {
   if (action === undefined) return [];
   const { title, advice, where, command, warning, run } = action;
-  const guided = runCommand(action);
+  const isShown = io.isExporterOnly === true && action.runbook !== null;
+  const guided = isShown ? `sealwatch runbook show ${action.runbook.id}` : runCommand(action);
   const lines = [
     `${title} ${advice}`.trim(),
     where,

@@ -52,6 +52,20 @@ export function serverOption(
   return server === undefined || server === "" ? option : option.default(server);
 }
 
+export function backupsOption(): Option {
+  return new Option(
+    "--backups <location>",
+    "Watch the backups in this directory, or at this s3://, gs:// or azure:// URL. You can set SEALWATCH_BACKUPS instead",
+  );
+}
+
+export function backupIntervalOption(): Option {
+  return new Option(
+    "--backup-interval <duration>",
+    "Expect a backup this often, such as 6h. You can set SEALWATCH_BACKUP_INTERVAL instead. Default: 24h",
+  );
+}
+
 export function jsonOption(): Option {
   return new Option("--json", "Print the result as JSON").default(false);
 }

@@ -2,6 +2,7 @@ import { readDocument, sortFindings, unreadableFile } from "../lib/document/read
 import { errorCode } from "../lib/failure.ts";
 import { readPersonalToken } from "../lib/files/read-secret.ts";
 import { formatFinding, type Finding } from "../lib/finding.ts";
+import { withBackupsFromEnvironment } from "./backups-from-environment.ts";
 import { checkAccess } from "./check-access.ts";
 import { checkCalls } from "./check-calls.ts";
 import { checkClouds } from "./check-clouds.ts";
@@ -85,7 +86,7 @@ export async function loadImplicitConfig(given: Omit<ConfigSource, "file">): Pro
   const found = configFromEnvironment(source.env);
   if (found === undefined) return undefined;
   const { config, problems } = await validate(
-    await withSavedToken(found, source.env, source.readers),
+    withBackupsFromEnvironment(await withSavedToken(found, source.env, source.readers), source.env),
     source,
     undefined,
   );
@@ -104,7 +105,9 @@ export async function loadImplicitConfig(given: Omit<ConfigSource, "file">): Pro
  */
 async function complete(written: Config, source: Source, hasAllClusters: boolean): Promise<CompletedConfig> {
   const config = resolvePaths(written, source.file);
-  const filled = hasAllClusters ? withEnvironment(config, source.env) : { config, problems: [] };
+  const filled = hasAllClusters
+    ? withBackupsFromEnvironment(withEnvironment(config, source.env), source.env)
+    : { config, problems: [] };
   return await validate(filled, source, source.file);
 }
 

@@ -260,12 +260,12 @@ async function takeReading(
 }
 
 function whyNotRead(
-  { only, collector }: Fact<unknown>,
+  { only, collector, policy }: Fact<unknown>,
   { observation, collectors }: FactReads,
 ): Reading<never> | undefined {
   if (only !== undefined && isOtherProduct(only, observation))
     return { unknown: notRead(`${only === "vault" ? "OpenBao" : "Vault"} does not report it`), reason: "not-reported" };
-  if (collector === undefined || collectors?.has(collector) === true) return undefined;
+  if (collector === undefined || (collectors?.has(collector) ?? policy.length > 0)) return undefined;
   return { unknown: notRead(`collector ${collector} is off`), reason: "collector-off" };
 }
 

@@ -59,7 +59,7 @@ export function createCollectors({
     kms,
     license,
     "own-token": ownToken,
-    problems: createProblemsCollector(diagnosis),
+    problems: createProblemsCollector(diagnosis, enabled),
   };
   const declared = FEATURES.flatMap(({ collectors = [] }) => collectors);
   const all = [

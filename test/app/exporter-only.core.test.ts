@@ -70,8 +70,12 @@ describe("the server where nobody can start a run", () => {
     const linked = await served.get("/runbooks/sealed-node?cluster=prod&node=vault-0");
     expect(linked).toContain("operator unseal");
     expect(linked).not.toContain("sealwatch run ");
-    await call(["doctor", "--config", site.file], site.env);
-    await call(["status", "--config", site.file], site.env);
+    for (const command of ["doctor", "status"]) {
+      const { out } = await call([command, "--config", site.file], site.env);
+      expect(out).not.toContain("no recent listing");
+      const [, ...advised] = /sealwatch (?:run|runbook) .*/u.exec(out)?.[0].split(" ") ?? [];
+      expect(await call([...advised, "--config", site.file], site.env)).toMatchObject({ code: 0, out: expect.stringContaining("operator unseal") });
+    }
     expect(await site.written()).toEqual([]);
     expect(served.output()).not.toMatch(/store/u);
 

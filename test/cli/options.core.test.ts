@@ -162,6 +162,9 @@ const cases: Readonly<Record<string, Case>> = {
       ],
     ),
   ),
+  "init --exporter-only": { with: `${INIT} --exporter-only --break-glass`, shows: /leave out --break-glass/u },
+  "init --backups": { without: INIT, with: `${INIT} --backups=ftp://a`, shows: /cannot use --backups/u },
+  "init --backup-interval": { without: INIT, with: `${INIT} --backup-interval=1d`, shows: /needs --backups/u },
   "init --client-address": { without: INIT, with: `${INIT} --client-address=?`, shows: /cannot use --client-address/u },
   "init --log-shipper": { without: INIT, with: `${INIT} --log-shipper=x`, shows: /syslog-ng/u },
   "init --no-direct-messages": { without: INIT, with: `${INIT} --no-direct-messages`, shows: /needs --slack-channel/u },
@@ -205,6 +208,21 @@ const cases: Readonly<Record<string, Case>> = {
   },
 
   "serve --web-config-file": { with: "serve --web-config-file no-logins.yaml", shows: /no-logins\.yaml/u },
+  "serve --listen": { with: "serve --listen 9411", shows: /cannot use --listen/u },
+  "serve --backups": {
+    without: "serve",
+    with: "serve --backups .",
+    until: "listens on",
+    get: "/metrics",
+    shows: ({ page }) => page.includes('destination="default"'),
+  },
+  "serve --backup-interval": {
+    without: "serve --backups .",
+    with: "serve --backups . --backup-interval 6h",
+    until: "listens on",
+    get: "/metrics",
+    shows: ({ page }) => /^sealwatch_backup_interval_seconds\{.*\} 21600$/mu.test(page),
+  },
   "serve --health-listen": { with: "serve --health-listen 9411", shows: /"9411": it is not host:port/u },
   "serve --allowed-hosts": {
     without: "serve --allowed-hosts=other.example.org",

@@ -263,7 +263,7 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
       '6:53: "budget" ... size ... unit ... not a number (invalid-value)',
       '7:53: "budget" ... "1,5GB" is not a size ... (invalid-value)',
       '8:53: "budget" ... more than 0 ... `verify: false` ... (invalid-value)',
-      '9:45: unknown key "budjet" (unknown-key)',
+      '9:45: unknown key "budjet"; did you mean "budget"? (unknown-key)',
       '10:43: "verify" must be true or false or a map, not text (invalid-value)',
     ],
   },

@@ -8,16 +8,17 @@ import { collectorContract } from "../support/contracts/collector.contract.ts";
 import { DOOMED, fakeKeyWatch } from "../features/kms-keys/fake-watch.ts";
 import { NOW } from "./cluster-fixture.ts";
 
-const create = (): readonly Collector[] =>
+const create = (enabled?: readonly string[]): readonly Collector[] =>
   createCollectors({
+    enabled,
     backups: [listedWatch(NOW), provenWatch(NOW), reportingWatch({ lastSuccess: NOW }, NOW)],
     opened: [createKmsKeyCollector(async () => [fakeKeyWatch(DOOMED)])],
   });
 
 describe("every collector", () => {
-  for (const [index, { name }] of create().entries()) {
+  for (const { name } of create()) {
     collectorContract(() => {
-      const collector = create()[index];
+      const [collector] = create([name]);
       if (collector === undefined) throw new Error(`cannot find collector ${name}`);
       return collector;
     });

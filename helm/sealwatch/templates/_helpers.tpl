@@ -134,14 +134,26 @@ The metadata of an object for the Prometheus operator. Takes a dict of `root` an
 {{- uniq $namespaces | toJson -}}
 {{- end -}}
 
-{{/* "true" if /metrics or any module runs the collector hardening. */}}
-{{- define "sealwatch.checksHardening" -}}
+{{/* The collectors that /metrics or any module runs, as a JSON list. A map in `exporter.collectors` changes the defaults. */}}
+{{- define "sealwatch.collectors" -}}
 {{- $exporter := default dict .Values.config.exporter -}}
-{{- $collectors := default list $exporter.collectors -}}
+{{- $collectors := (.Files.Get "files/rule-needs.json" | fromJson).defaultCollectors -}}
+{{- if kindIs "slice" $exporter.collectors -}}
+{{- $collectors = $exporter.collectors -}}
+{{- else -}}
+{{- range $name, $isOn := $exporter.collectors -}}
+{{- $collectors = ternary (append $collectors $name) (without $collectors $name) $isOn -}}
+{{- end -}}
+{{- end -}}
 {{- range $exporter.modules -}}
 {{- $collectors = concat $collectors (default list .collectors) -}}
 {{- end -}}
-{{- if has "hardening" $collectors -}}true{{- end -}}
+{{- toJson $collectors -}}
+{{- end -}}
+
+{{/* "true" if /metrics or any module runs the collector hardening. */}}
+{{- define "sealwatch.checksHardening" -}}
+{{- if has "hardening" (include "sealwatch.collectors" . | fromJsonArray) -}}true{{- end -}}
 {{- end -}}
 
 {{/* The CronJobs that sealwatch reads as its own service account: a JSON object of their names by namespace. */}}

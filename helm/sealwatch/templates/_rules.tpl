@@ -19,8 +19,7 @@
 {{- define "sealwatch.neededRules" -}}
 {{- $data := .Files.Get "files/rule-needs.json" | fromJson -}}
 {{- $config := include "sealwatch.config" . | fromYaml -}}
-{{- $collectors := dig "collectors" $data.defaultCollectors (default dict $config.exporter) -}}
-{{- range ($config.exporter).modules }}{{ $collectors = concat $collectors .collectors }}{{ end -}}
+{{- $collectors := include "sealwatch.collectors" . | fromJsonArray -}}
 {{- $needed := list -}}
 {{- range $alert, $entry := $data.alerts -}}
   {{- range $need := $entry.needs -}}

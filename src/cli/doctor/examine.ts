@@ -1,9 +1,8 @@
 import type { PollCluster } from "../../actions/services.ts";
-import { openVerifier, peekedRecords, peekLastDrills } from "../../app/backup-proofs.ts";
-import { openDestinationClient } from "../../app/backups.ts";
+import { peekedRecords, peekLastDrills } from "../../app/backup-proofs.ts";
+import { listVerified } from "../../app/list-backups.ts";
 import type { LastDrill } from "../../backup/last-drill.ts";
 import type { VerifiedListing } from "../../backup/verified-listing.ts";
-import { verifyUntil } from "../../backup/verifier.ts";
 import type { Backup } from "../../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
@@ -308,20 +307,12 @@ export async function examineBackups(
   env: Env,
 ): Promise<readonly BackupExam[]> {
   const signal = timeoutSignal(BACKUPS_MS);
-  const list = async (config: Backup): Promise<VerifiedListing> => {
-    const client = openDestinationClient(config, { env, cluster: () => cluster });
-    const listing = await untilAborted(client.list(signal), signal, `cannot list backups at ${config.name}`);
-    const verifier = openVerifier(cluster.name, config, client, { records: peekedRecords(store, env) });
-    if (verifier === undefined) return listing;
-    await verifyUntil(verifier, listing, signal);
-    verifier.stop();
-    return verifier.evaluate(listing);
-  };
+  const environment = { env, records: peekedRecords(store, env) };
   const drills = outcome(untilAborted(peekLastDrills(entry, store, env), signal, "cannot read the restore drills"));
   return await Promise.all(
     entry.backups.map(async (config) => ({
       config,
-      listing: await outcome(list(config)),
+      listing: await outcome(listVerified(cluster, config, environment, signal)),
       lastDrill: valueOf(await drills)?.get(config.name),
     })),
   );

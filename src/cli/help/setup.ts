@@ -12,11 +12,15 @@ export const SETUP_HELP: HelpTexts = {
 
       The files include sealwatch's configuration, a script that creates its Vault policies and logins, and the
       configuration for Prometheus and Alertmanager. REVIEW.md summarises them for a reviewer. The command changes
-      nothing in Vault, and overwrites no file.`,
+      nothing in Vault, and overwrites no file.
+
+      With --exporter-only, it sets up only the metrics and the alerts.`,
   },
   serve: {
     description: `Runs the sealwatch server until you stop it. The server provides the Prometheus metrics and the web
-      UI. If you have configured them, it also runs the Slack bot and receives Alertmanager's webhook.`,
+      UI. If you have configured them, it also runs the Slack bot and receives Alertmanager's webhook.
+
+      Without a configuration file, it exports the metrics of the cluster at VAULT_ADDR or BAO_ADDR.`,
   },
   config: {
     description: "Checks sealwatch's configuration file.",

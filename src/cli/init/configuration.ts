@@ -34,6 +34,25 @@ function secret({ helm }: Plan, name: string): { readonly file: string } {
 }
 
 export function configurationOf(plan: Plan): ConfigInput {
+  return plan.isExporterOnly ? exporterConfigurationOf(plan) : fullConfigurationOf(plan);
+}
+
+/** Turns off the collectors that need many paths in the policy, and the licence's where there is no licence. */
+function exporterConfigurationOf(plan: Plan): ConfigInput {
+  const { helm, listen, externalUrl, prometheus, found, clientAddress } = plan;
+  const { operator: _operator, kubernetes: _kubernetes, ...cluster } = clusterOf(plan);
+  return {
+    ...(helm === undefined && { listen }),
+    externalUrl,
+    clusters: [{ ...cluster, childNamespaces: undefined, clients: { address: clientAddress, pkiMounts: [] } }],
+    exporter: {
+      collectors: { ceremonies: false, quotas: false, ...(!found.version.includes("+ent") && { license: false }) },
+    },
+    ...(prometheus !== undefined && { prometheus: { url: prometheus } }),
+  };
+}
+
+function fullConfigurationOf(plan: Plan): ConfigInput {
   const { helm, listen, externalUrl, prometheus, alertmanager, slackChannel } = plan;
   const api = alertmanager === undefined ? {} : { api: { urls: [alertmanager] } };
   return {
@@ -78,17 +97,22 @@ function clusterOf(plan: Plan): ClusterInput {
     ...(Object.values(tls).some((value) => value !== undefined) && { tls }),
     clients: clientAddress === undefined ? undefined : { address: clientAddress },
     auth: login("sealwatch"),
+    backups: plan.backup && [plan.backup],
     ...(plan.isWatchOnly ? { readOnly: true } : { operator: { auth: login("sealwatch-operator") } }),
   };
 }
 
 /**
  * Adds the log files of a node that runs on this host. The node is matched by address, because `--node` may have
- * renamed it. With Helm nothing is added, because sealwatch's pod cannot read this host's files.
+ * renamed it. With Helm nothing is added, because sealwatch's pod cannot read this host's files. The
+ * exporter alone reads no logs.
  */
-export function withLogFile(node: NodeEntry, { found, helm, newAuditDevice }: Plan): NodeEntry & LogFiles {
+export function withLogFile(
+  node: NodeEntry,
+  { found, helm, newAuditDevice, isExporterOnly }: Plan,
+): NodeEntry & LogFiles {
   const server = found.localServers?.get(found.nodes.find(({ address }) => address === node.address)?.name ?? "");
-  if (helm !== undefined || server === undefined) return node;
+  if (helm !== undefined || isExporterOnly || server === undefined) return node;
   const { path = "stdout" } = newAuditDevice ?? {};
   return { ...node, ...server.files, ...(path !== "stdout" && { auditLog: { file: resolve(server.folder, path) } }) };
 }
@@ -152,6 +176,7 @@ const COMMENTS: Comments = {
   "clusters.0.expectedNodes": "A node that is missing from this count is reported.",
   "clusters.0.raftPath": "Recovery commands use this. It was read from one node: check that it is right on every host.",
   "clusters.0.clients": "The address that clients use. If every request to it fails, the cluster is Down.",
+  "clusters.0.backups": "VaultBackupStale fires after two intervals without a backup.",
   "clusters.0.auth": "This login only reads.",
   "clusters.0.readOnly": "sealwatch only watches. After an approval, a runbook shows the command for a person to run.",
   "clusters.0.operator": "This login mints a token for each approved call. None is kept.",
@@ -163,9 +188,24 @@ const COMMENTS: Comments = {
   "access.breakGlass": "An admin can pass any gate alone, with a reason that is recorded.",
 };
 
+const EXPORTER_COMMENTS: Comments = {
+  ...COMMENTS,
+  externalUrl: "The alerts link to pages at this address.",
+  "clusters.0.clients":
+    "Name PKI mounts in pkiMounts to have their roles and CRLs checked. `address` is your load balancer.",
+  exporter: "After you turn a collector on, give Vault the new policy: `sealwatch policy exporter`.",
+};
+
+const commentsOf = ({ isExporterOnly }: Plan): Comments => (isExporterOnly ? EXPORTER_COMMENTS : COMMENTS);
+
 export function configurationText(plan: Plan): string {
   const head = "Written by `sealwatch init`. docs/reference/configuration.md has every key.";
-  return commentedYaml(head, configurationOf(plan), COMMENTS);
+  return commentedYaml(head, configurationOf(plan), commentsOf(plan));
+}
+
+/** Whether the chart needs a Secret. The exporter alone has only its TLS files in it. */
+export function hasSecret({ isExporterOnly, found: { tls } }: Plan): boolean {
+  return !isExporterOnly || (tls.caFile ?? tls.certFile) !== undefined;
 }
 
 const IMAGE = /^(?<repository>.+?)(?::(?<tag>[\w.-]+))?(?:@(?<digest>sha256:\w+))?$/u;
@@ -175,19 +215,21 @@ export function helmValuesText(plan: Plan): string {
     fullnameOverride: RELEASE,
     image: { ...IMAGE.exec(plan.helm?.image ?? "")?.groups },
     config: configurationOf(plan),
-    secrets: [{ secretName: RELEASE }],
+    ...(hasSecret(plan) && { secrets: [{ secretName: RELEASE }] }),
     serviceAccount: { tokenAudience: AUDIENCE },
     serviceMonitor: { enabled: true },
     prometheusRule: { enabled: true },
-    alertmanagerConfig: {
-      enabled: true,
-      matchers: ["runbook", "vault_cluster"].map((label) => ({ name: label, matchType: "!=", value: "" })),
-    },
+    ...(plan.hasWebhook && {
+      alertmanagerConfig: {
+        enabled: true,
+        matchers: ["runbook", "vault_cluster"].map((label) => ({ name: label, matchType: "!=", value: "" })),
+      },
+    }),
   };
   return commentedYaml("Written by `sealwatch init`. helm/sealwatch/README.md has every value.", values, {
-    ...Object.fromEntries(Object.entries(COMMENTS).map(([path, text]) => [`config.${path}`, text])),
+    ...Object.fromEntries(Object.entries(commentsOf(plan)).map(([path, text]) => [`config.${path}`, text])),
     fullnameOverride: "Vault's roles are bound to the service account of this name.",
-    secrets: "Whoever can read this Secret or enter the pod can forge approvals.",
-    serviceMonitor: "These three need the Prometheus operator, and the `labels` by which yours selects them.",
+    ...(!plan.isExporterOnly && { secrets: "Whoever can read this Secret or enter the pod can forge approvals." }),
+    serviceMonitor: "These need the Prometheus operator, and the `labels` by which yours selects them.",
   });
 }

@@ -18,7 +18,7 @@ import {
   SCRIPT_FILE,
 } from "./file-names.ts";
 import { SHIPPERS } from "./log-shippers.ts";
-import { alertmanagerFile, prometheusText, WEBHOOK_TOKEN_FILE } from "./monitoring.ts";
+import { alertmanagerFile, exporterAlertmanagerText, prometheusText, WEBHOOK_TOKEN_FILE } from "./monitoring.ts";
 import type { Plan } from "./plan.ts";
 import type { InitFlags } from "./questions.ts";
 import { reviewPage } from "./review/page.ts";
@@ -43,9 +43,10 @@ export async function filesOf(plan: Plan, settings: Settings, flags: InitFlags):
     {
       path: SCRIPT_FILE,
       text: `${loginScript(settings, { account, clusterId: found.clusterId })}\n`,
-      purpose: plan.isWatchOnly
-        ? "creates one policy and one login, which only read"
-        : "creates the policies, the read login and the operator's login",
+      purpose:
+        plan.isWatchOnly || plan.isExporterOnly
+          ? "creates one policy and one login, which only read"
+          : "creates the policies, the read login and the operator's login",
     },
     ...(additions === undefined ? [] : [{ path: ADDITIONS_FILE, text: additions, purpose: "what the servers lack" }]),
     ...(helm === undefined ? await monitoringFiles(plan, settings, flags, webhookToken) : []),
@@ -53,6 +54,7 @@ export async function filesOf(plan: Plan, settings: Settings, flags: InitFlags):
     ...shipperFiles(plan),
     ...secretFiles(plan, webhookToken),
   ];
+  if (plan.isExporterOnly) return files;
   const review = await reviewPage(plan, settings, files);
   return [
     { path: REVIEW_FILE, text: review, purpose: "one page for the reviewer: alerts, rights and Slack" },
@@ -105,6 +107,10 @@ async function monitoringFiles(
     },
     { path: `prometheus/${RULES_FILE}`, text: await rulesText(plan.externalUrl, config) },
   ];
+  if (plan.isExporterOnly) {
+    const text = await exporterAlertmanagerText(alertmanagerConfig);
+    return [...prometheus, { path: ALERTMANAGER_FILE, text, ...ofProgram(alertmanagerConfig, "the inhibitions") }];
+  }
   if (!plan.hasWebhook) return prometheus;
   return [
     ...prometheus,
@@ -127,7 +133,7 @@ function secretFiles(plan: Plan, webhookToken: string): readonly NewFile[] {
     return helm === undefined || file === undefined ? [] : [[SECRETS[key], readPem(file)] as const];
   });
   const texts: Readonly<Record<string, string>> = {
-    [SECRETS.session]: randomSecret(),
+    ...(!plan.isExporterOnly && { [SECRETS.session]: randomSecret() }),
     ...(plan.hasWebhook && { [SECRETS.webhook]: webhookToken }),
     ...(plan.slackChannel !== undefined && { [SECRETS.slackApp]: "", [SECRETS.slackBot]: "" }),
     ...Object.fromEntries(people.map(({ tokenFile }) => [tokenFile, `${newPersonalToken().reveal()}\n`])),

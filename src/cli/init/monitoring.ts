@@ -115,6 +115,26 @@ export async function alertmanagerFile(
   return { text: document.toString({ lineWidth: 0 }), ...(continues && { warning }) };
 }
 
+/** For the exporter alone, which receives no alerts: the routes by severity and the inhibitions, or a copy of `existing` with the inhibitions. */
+export async function exporterAlertmanagerText(existing: string | undefined): Promise<string> {
+  const { route, receivers, inhibit_rules } = AlertmanagerExample.parse(await readExample("alertmanager"));
+  if (existing !== undefined) {
+    const document = await readExisting(existing, "--alertmanager-config", ["receivers", "name"]);
+    append(document, ["inhibit_rules"], inhibit_rules);
+    return document.toString({ lineWidth: 0 });
+  }
+  return commentedYaml(
+    "Written by `sealwatch init`. Alertmanager runs with it as it is, but PAGES NO ONE until you fill in the receivers.\nFor an Alertmanager that you have, add only inhibit_rules.",
+    {
+      // The last route only makes up for the route to sealwatch.
+      route: { ...route, routes: route.routes.slice(0, -1).filter(({ receiver }) => receiver !== OURS) },
+      receivers: receivers.flatMap(({ name }) => (name === OURS ? [] : { name })),
+      inhibit_rules,
+    },
+    { inhibit_rules: "These keep the consequences of an outage from paging you too." },
+  );
+}
+
 /**
  * Whether a route may have `continue: true`. Alertmanager reads YAML 1.1, in which `yes` and `on` are true too, and
  * `<<` merges in another map.

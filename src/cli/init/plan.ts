@@ -1,7 +1,10 @@
+import { backupEntryAt, type BackupEntry } from "../../config/backup-location.ts";
+import type { Environment } from "../../config/environment.ts";
 import { ownName } from "../../config/own-name.ts";
 import { hostname } from "node:os";
 import { terminalUser } from "../../app/system.ts";
 import { readBindAddress } from "../../lib/address.ts";
+import { refusal } from "../../lib/failure.ts";
 import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import { isProtectedAddress } from "../../people/access/sources.ts";
 import { planAuditDevice, type NewAuditDevice } from "./audit-device.ts";
@@ -18,6 +21,8 @@ export type Plan = {
   readonly pods: (NonNullable<DiscoveredCluster["pods"]> & { readonly namespace: string }) | undefined;
   /** The address that clients use, unless it is a node's own. */
   readonly clientAddress?: string | undefined;
+  readonly backup: BackupEntry | undefined;
+  readonly isExporterOnly: boolean;
   readonly people: readonly PlannedPerson[];
   readonly listen: string;
   /** `host:port` at which Prometheus and Alertmanager reach sealwatch. */
@@ -26,7 +31,8 @@ export type Plan = {
   readonly prometheus: string | undefined;
   readonly alertmanager: string | undefined;
   /**
-   * False if there is Slack but no Alertmanager. The bot then posts problems itself, which a webhook would turn off.
+   * False for the exporter alone, and if there is Slack but no Alertmanager. The bot then posts problems itself, which a
+   * webhook would turn off.
    */
   readonly hasWebhook: boolean;
   readonly slackChannel: string | undefined;
@@ -53,26 +59,41 @@ type PlannedPerson = {
 
 const PORT = 9410;
 
-export function makePlan(found: DiscoveredCluster, answers: Answers, hasAlertmanagerConfig: boolean): Plan {
+export function makePlan(
+  found: DiscoveredCluster,
+  answers: Answers,
+  hasAlertmanagerConfig: boolean,
+  env: Environment = {},
+): Plan {
+  const isExporterOnly = answers.exporterOnly === true;
   const { prometheus, alertmanager, slackChannel, helm, image = "", node } = answers;
   return {
     found,
     name: answers.name ?? ownName(found.clusterName) ?? "",
     nodes: node?.map(splitPair).map(([name, address]) => ({ name, address })) ?? found.nodes,
     pods: podsToDiscover(found, answers),
+    backup: backupOf(answers, env),
+    isExporterOnly,
     people: peopleOf(answers),
     ...addressesOf(answers),
     prometheus,
     alertmanager,
-    hasWebhook: slackChannel === undefined || (alertmanager ?? helm) !== undefined || hasAlertmanagerConfig,
+    hasWebhook:
+      !isExporterOnly && (slackChannel === undefined || (alertmanager ?? helm) !== undefined || hasAlertmanagerConfig),
     slackChannel,
     hasDirectMessages: answers.directMessages !== false,
     isWatchOnly: answers.watchOnly === true,
     hasBreakGlass: answers.breakGlass === true,
     logShipper: answers.logShipper,
-    newAuditDevice: planAuditDevice(found, answers),
+    newAuditDevice: isExporterOnly ? undefined : planAuditDevice(found, answers),
     helm: helm === undefined ? undefined : { namespace: helm, image },
   };
+}
+
+function backupOf({ backups, backupInterval: interval }: Answers, env: Environment): Plan["backup"] {
+  const entry = backups === undefined ? undefined : backupEntryAt(backups, env);
+  if (typeof entry === "string") throw refusal(`cannot use --backups: ${entry}`);
+  return entry && { ...entry, interval: interval ?? "24h" };
 }
 
 function podsToDiscover({ pods }: DiscoveredCluster, { helm, node, podNamespace }: Answers): Plan["pods"] {
@@ -107,5 +128,7 @@ function addressesOf(answers: Answers): Pick<Plan, "listen" | "target" | "extern
   const { host = "", port = PORT } = readBindAddress(listen) ?? {};
   const own = EVERY_ADDRESS.has(host) ? `127.0.0.1:${port}` : listen;
   const target = EVERY_ADDRESS.has(host) ? `${hostname()}:${port}` : listen;
-  return { listen, target, externalUrl: trimTrailingSlashes(answers.externalUrl ?? `http://${own}`) };
+  // Signing in needs https or loopback. The exporter alone has no sign-in, so its links can name the host.
+  const reached = answers.exporterOnly === true ? target : own;
+  return { listen, target, externalUrl: trimTrailingSlashes(answers.externalUrl ?? `http://${reached}`) };
 }

@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { backupEntryAt, whyNotInterval } from "../../config/backup-location.ts";
 import { ownName } from "../../config/own-name.ts";
 import { Config } from "../../config/schema.ts";
 import { AlertmanagerApi } from "../../config/sections/alertmanager-api.ts";
@@ -15,6 +16,8 @@ import type { DiscoveredCluster } from "./read-cluster.ts";
 type Single =
   | "name"
   | "clientAddress"
+  | "backups"
+  | "backupInterval"
   | "prometheus"
   | "alertmanager"
   | "slackChannel"
@@ -28,6 +31,7 @@ type Repeated = "approver" | "node";
 /** Flags for which there is no question. */
 type Options = {
   readonly logShipper?: ShipperName;
+  readonly exporterOnly?: boolean;
   readonly watchOnly?: boolean;
   readonly breakGlass?: boolean;
   readonly directMessages?: boolean;
@@ -46,6 +50,8 @@ export type InitFlags = Answers & {
 type Question = {
   readonly key: Single | Repeated;
   readonly text: string;
+  /** What applies if an optional question is skipped; default: none. */
+  readonly fallback?: string;
   /** Optional questions are asked only in a terminal, where Enter skips them. */
   readonly need: (answers: Answers, found: DiscoveredCluster) => "required" | "optional" | "no";
   /** Returns why the value is invalid, or undefined if it is valid. */
@@ -86,16 +92,29 @@ const QUESTIONS: readonly Question[] = [
     whyNot: (value) => (splitPair(value).includes("") ? "write NAME=URL" : unfitUrl(NodeAddress, splitPair(value)[1])),
   },
   {
+    key: "backups",
+    text: "Where are its backups (a directory, or an s3://, gs:// or azure:// URL)?",
+    need: () => "optional",
+    whyNot: whyNotBackups,
+  },
+  {
+    key: "backupInterval",
+    text: "How often is a backup made, such as 6h?",
+    fallback: "24h",
+    need: ({ backups }) => (backups === undefined ? "no" : "optional"),
+    whyNot: (value, { backups }) => (backups === undefined ? "it needs --backups" : whyNotInterval(value)),
+  },
+  {
     key: "slackChannel",
     text: "What is the id of the Slack channel for alerts and approvals, such as C0123ABCD?",
-    need: () => "optional",
+    need: ({ exporterOnly }) => (exporterOnly === true ? "no" : "optional"),
     whyNot: (value) =>
       unfit(Slack.shape.channel, value) && "write the id from the channel's details, such as C0123ABCD",
   },
   {
     key: "approver",
     text: "Who may approve changes, beginning with you (NAME, or with Slack NAME=MEMBER_ID, separated by commas)?",
-    need: () => "required",
+    need: ({ exporterOnly }) => (exporterOnly === true ? "no" : "required"),
     whyNot: whyNotApprover,
   },
   {
@@ -113,9 +132,11 @@ const QUESTIONS: readonly Question[] = [
   {
     key: "externalUrl",
     text: "At which https address will people reach sealwatch?",
-    need: ({ listen }) => (listen === undefined || includesLoopback(listen) ? "optional" : "required"),
-    whyNot: (value) =>
-      unfitUrl(BaseUrl, value) ?? (isProtectedAddress(value) ? undefined : "people sign in there, so it needs https"),
+    need: ({ listen, exporterOnly }) =>
+      exporterOnly === true || listen === undefined || includesLoopback(listen) ? "optional" : "required",
+    whyNot: (value, { exporterOnly }) =>
+      unfitUrl(BaseUrl, value) ??
+      (exporterOnly === true || isProtectedAddress(value) ? undefined : "people sign in there, so it needs https"),
   },
   {
     key: "image",
@@ -143,6 +164,15 @@ function includesLoopback(listen: string): boolean {
 function whyNotListen(value: string, { helm }: Answers): string | undefined {
   if (helm !== undefined) return "the chart sets that itself; leave it out";
   return unfit(Config.shape.listen, value) ?? (value.endsWith(":0") ? "Prometheus needs a fixed port" : undefined);
+}
+
+function whyNotBackups(value: string, { helm }: Answers): string | undefined {
+  const entry = backupEntryAt(value, {});
+  if (typeof entry === "string") return entry;
+  if (entry.directory === undefined) return undefined;
+  if (helm !== undefined)
+    return "sealwatch's pod cannot read this host's directories; name a bucket, or add a volume to the values later";
+  return value.startsWith("~") ? "only a shell knows ~; write the whole path" : undefined;
 }
 
 function whyNotApprover(value: string, { slackChannel }: Answers): string | undefined {
@@ -220,7 +250,10 @@ async function askOne(
   isOptional: boolean,
 ): Promise<readonly string[] | undefined> {
   for (;;) {
-    const typed = await io.ask(`${question.text}${isOptional ? " (Enter: none)" : ""} `, signal);
+    const typed = await io.ask(
+      `${question.text}${isOptional ? ` (Enter: ${question.fallback ?? "none"})` : ""} `,
+      signal,
+    );
     if (typed === undefined) return undefined;
     const values = valuesOf(question, typed);
     const why = whyNotAll(question, values, answers);

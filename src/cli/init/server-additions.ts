@@ -11,7 +11,7 @@ import type { Plan } from "./plan.ts";
 export function serverAdditions(plan: Plan): string | undefined {
   const settings = [...telemetrySettings(plan), ...auditStanza(plan)];
   const steps = [
-    commandStep("On each node, run as root:", permissionCommands(plan)),
+    commandStep("On each node, run as root:", plan.isExporterOnly ? [] : permissionCommands(plan)),
     settings.length === 0 ? [] : [settingsTitle(plan), "", ...settings, ""],
     settings.length === 0 ? [] : [restartTitle(plan)],
     commandStep("Run this once, logged in as an administrator. It needs no restart:", auditCommand(plan)),

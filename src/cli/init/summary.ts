@@ -3,7 +3,7 @@ import { packageVersion } from "../../lib/package/files.ts";
 import { table } from "../io.ts";
 import { shellWord } from "../login-script.ts";
 import { shippedAuditFile } from "./audit-device.ts";
-import { RELEASE, SECRETS, withLogFile } from "./configuration.ts";
+import { hasSecret, RELEASE, SECRETS, withLogFile } from "./configuration.ts";
 import { ADDITIONS_FILE, MANIFEST_FILE, REVIEW_FILE, SCRIPT_FILE } from "./file-names.ts";
 import { mainFile } from "./files.ts";
 import type { LogFiles } from "./local-servers.ts";
@@ -22,38 +22,54 @@ export function foundLine({ product, version, size }: DiscoveredCluster): string
 
 /** What was written, what to know, and what to do next. */
 export function summary(plan: Plan, files: readonly NewFile[], flags: InitFlags): readonly string[] {
+  const { isExporterOnly } = plan;
   const rows = files.flatMap(({ path, purpose }) => (purpose === undefined ? [] : [[`  ${path}`, purpose]]));
   const notes = [
     nodesNote(plan),
     clientAddressNote(plan),
-    teamNote(plan),
-    terminalNote(plan),
-    listenNote(plan),
-    logNote(plan),
-    plan.isWatchOnly ? WATCHED_BACKUP_NOTE : BACKUP_NOTE,
+    ...(isExporterOnly ? [listenNote(plan)] : [teamNote(plan), terminalNote(plan), listenNote(plan), logNote(plan)]),
+    backupNote(plan),
     ...files.map(({ warning }) => warning),
   ];
-  const names = plan.people.map(({ name }) => `"${name}"`).join(", ");
   const additions = files.find(({ path }) => path === ADDITIONS_FILE)?.text.trimEnd();
   const steps = [
     ...(flags.out === "." ? [] : [`Go there: \`cd ${shellWord(flags.out)}\``]),
-    `Have ${REVIEW_FILE} approved.`,
+    ...(isExporterOnly ? [] : [`Have ${REVIEW_FILE} approved.`]),
     `Run the script as Vault's administrator: \`sh ${SCRIPT_FILE}\``,
     ...(additions === undefined ? [] : [`Follow ${ADDITIONS_FILE}, printed above.`]),
     ...(plan.slackChannel === undefined ? [] : [SLACK_STEP]),
     ...(plan.helm === undefined ? hostSteps(plan, flags) : helmSteps(plan)),
-    "Give each person their own secrets/NAME.token, and no other file: whoever can read secrets/ can forge approvals.",
-    `They sign in with it at ${plan.externalUrl}, or in a terminal: \`sealwatch status --server ${shellWord(plan.externalUrl)} --id-token-file NAME.token\``,
+    ...(isExporterOnly ? [] : signInSteps(plan)),
   ];
   return [
     "Nothing was changed in Vault, and your token was not saved. Written:",
-    ...table([...rows, ["  secrets/", `keys, and a personal token for each approver: ${names}`]]),
+    ...table([...rows, ...secretsRow(plan)]),
     ...notes.flatMap((note) => (note === undefined ? [] : ["", note])),
     ...(additions === undefined ? [] : ["", ...additions.split("\n")]),
     "",
     "Next:",
     ...steps.map((step, index) => `  ${index + 1}. ${step}`),
   ];
+}
+
+function secretsRow(plan: Plan): readonly string[][] {
+  const names = plan.people.map(({ name }) => `"${name}"`).join(", ");
+  if (!plan.isExporterOnly) return [["  secrets/", `keys, and a personal token for each approver: ${names}`]];
+  return plan.helm !== undefined && hasSecret(plan) ? [["  secrets/", "the TLS files for Vault"]] : [];
+}
+
+function signInSteps({ externalUrl }: Plan): readonly string[] {
+  return [
+    "Give each person their own secrets/NAME.token, and no other file: whoever can read secrets/ can forge approvals.",
+    `They sign in with it at ${externalUrl}, or in a terminal: \`sealwatch status --server ${shellWord(externalUrl)} --id-token-file NAME.token\``,
+  ];
+}
+
+function backupNote({ backup, isWatchOnly, isExporterOnly }: Plan): string | undefined {
+  if (backup === undefined) return isWatchOnly || isExporterOnly ? WATCHED_BACKUP_NOTE : BACKUP_NOTE;
+  return backup.directory === undefined
+    ? "sealwatch reads the bucket with the cloud's default credentials, such as those of its host. `sealwatch doctor` checks them."
+    : undefined;
 }
 
 const BACKUP_NOTE =
@@ -64,7 +80,7 @@ const WATCHED_BACKUP_NOTE = "Backups are not watched until you add a directory o
 const SLACK_STEP = `Create a Slack app from ${MANIFEST_FILE}, and invite it to the channel. Paste its tokens into secrets/${SECRETS.slackApp} and secrets/${SECRETS.slackBot}.`;
 
 function hostSteps(
-  { hasWebhook, alertmanager }: Plan,
+  { hasWebhook, alertmanager, isExporterOnly }: Plan,
   { prometheusConfig, alertmanagerConfig }: InitFlags,
 ): readonly string[] {
   const step = (program: string, existing: string | undefined): string =>
@@ -74,8 +90,8 @@ function hostSteps(
   return [
     "Start it: `sealwatch serve`",
     step("Prometheus", prometheusConfig),
-    ...(hasWebhook ? [step("Alertmanager", alertmanagerConfig)] : []),
-    `Check everything: \`sealwatch doctor${alertmanager === undefined ? "" : " --test-alert"}\``,
+    ...(hasWebhook || isExporterOnly ? [step("Alertmanager", alertmanagerConfig)] : []),
+    `Check everything: \`sealwatch doctor${alertmanager === undefined || isExporterOnly ? "" : " --test-alert"}\``,
   ];
 }
 
@@ -87,7 +103,9 @@ function helmSteps(plan: Plan): readonly string[] {
   const namespace = plan.helm?.namespace;
   return [
     `Create the namespace, if it is new: \`kubectl create namespace ${namespace}\``,
-    `Create the Secret: \`kubectl --namespace ${namespace} create secret generic ${RELEASE} --from-file=secrets\``,
+    ...(hasSecret(plan)
+      ? [`Create the Secret: \`kubectl --namespace ${namespace} create secret generic ${RELEASE} --from-file=secrets\``]
+      : []),
     `Install the chart: \`helm install ${RELEASE} CHART --version ${packageVersion()} --namespace ${namespace} --values ${mainFile(plan)} --wait\`. CHART is the address in the release notes, or helm/sealwatch in a checkout. Without the Prometheus operator, add \`${WITHOUT_OPERATOR}\``,
     `Check everything: \`kubectl --namespace ${namespace} exec deployment/${RELEASE} -- sealwatch doctor\``,
     protocol === "https:"

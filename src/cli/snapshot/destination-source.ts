@@ -1,11 +1,11 @@
 import { openDestinationClient } from "../../app/backups.ts";
 import type { BackupStorage } from "../../backup/destination-client.ts";
+import { parseBucketUrl } from "../../config/backup-location.ts";
 import type { Config } from "../../config/schema.ts";
 import { Backup } from "../../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import type { Cli } from "../options.ts";
-import type { Env } from "../settings.ts";
 import { unreadable, type SnapshotSource } from "./snapshot-source.ts";
 import { withCluster } from "./with-cluster.ts";
 
@@ -74,7 +74,9 @@ function chooseBackup(
 
 /** Opens an object with the settings of a configured destination in the same bucket, or else with the SDK's default login. */
 export function openBucketUrl({ io, env, signal }: Cli, clusters: Clusters, url: string): SnapshotSource {
-  const { root, key, settings } = parseBucketUrl(url, env);
+  const { root = "", key = "", settings } = parseBucketUrl(url, env) ?? {};
+  if (key === "" || key.endsWith("/"))
+    throw unreadable(url, "refused", "it names no object; add its key, or name a destination with --from");
   const [configured] = clusters
     .flatMap(({ name: cluster, backups }) =>
       backups.flatMap((backup) => {
@@ -93,23 +95,6 @@ export function openBucketUrl({ io, env, signal }: Cli, clusters: Clusters, url:
   const storage = parsed.success ? openDestinationClient(parsed.data, { env }).storage : undefined;
   if (storage === undefined) throw unreadable(url, "refused", `${root} is not a valid name; check the URL`);
   return openObject(storage, key, signal);
-}
-
-/** `root` is written as `BackupStorage.where` writes it. A key is taken literally, as the clouds' own programs do. */
-function parseBucketUrl(url: string, env: Env): { root: string; key: string; settings: object } {
-  const [written = "", , bucket = "", ...path] = url.split("/");
-  const scheme = written.toLowerCase();
-  const container = scheme === "azure:" ? path.shift() : undefined;
-  const key = path.join("/");
-  if (bucket === "" || key === "" || key.endsWith("/"))
-    throw unreadable(url, "refused", "it names no object; add its key, or name a destination with --from");
-  const root = `${scheme}//${bucket}/`;
-  if (container !== undefined)
-    return { root: `${root}${container}/`, key, settings: { azure: { account: bucket, container } } };
-  if (scheme === "gs:") return { root, key, settings: { gcs: { bucket } } };
-  const region = env["AWS_REGION"] || env["AWS_DEFAULT_REGION"] || undefined;
-  const endpoint = env["AWS_ENDPOINT_URL_S3"] || env["AWS_ENDPOINT_URL"] || undefined;
-  return { root, key, settings: { s3: { bucket, region, forcePathStyle: endpoint !== undefined } } };
 }
 
 function openObject(storage: BackupStorage, key: string, signal: AbortSignal): SnapshotSource {

@@ -21,8 +21,8 @@ import { checkAlertChain } from "../doctor/chain/check-chain.ts";
 import { examineBackups, examineCluster, type ExaminationOptions } from "../doctor/examine.ts";
 import { checkKubernetes } from "../doctor/kubernetes.ts";
 import { rules } from "../doctor/rules/index.ts";
-import { EXIT, type Io } from "../io.ts";
-import { nextActionLines, quoteLines } from "../next-action.ts";
+import { EXIT, type Advising, type Io } from "../io.ts";
+import { nextActionLines, quoteLines, withAdviceFor } from "../next-action.ts";
 import type { Env } from "../settings.ts";
 import { failed, ok, problem, totalLine, verdictLines, warning, type Level, type Verdict } from "../verdict.ts";
 import { usedActions } from "./policy.ts";
@@ -80,7 +80,12 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
       ...(await chain).map((verdict) => toRow(null, verdict.rule, verdict)),
     ];
     if (json) io.out(JSON.stringify(rows, undefined, 2));
-    else for (const line of [...reports.flatMap(({ view }) => summaryLines(view)), ...renderRows(rows)]) io.out(line);
+    else
+      for (const line of [
+        ...reports.flatMap(({ view }) => summaryLines(view, withAdviceFor(io, settings))),
+        ...renderRows(rows),
+      ])
+        io.out(line);
     return rows.some(({ level }) => level === "problem") ? EXIT.failed : EXIT.fine;
   } finally {
     await clusters.close();
@@ -89,12 +94,12 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
 
 type ClusterReport = { readonly rows: readonly ReportRow[]; readonly view: ClusterStatusView };
 
-export function summaryLines(view: ClusterStatusView): readonly string[] {
+export function summaryLines(view: ClusterStatusView, io: Advising = {}): readonly string[] {
   const { cluster, state, next } = view;
   const { says = "" } = leadProblem(view) ?? {};
   if (next === undefined) return [];
   const more = quoteLines(moreQuotes(view.logQuotes, next.logQuotes));
-  return [`${cluster}: ${state}. ${says}`.trim(), ...nextActionLines(next), ...more, ""];
+  return [`${cluster}: ${state}. ${says}`.trim(), ...nextActionLines(next, io), ...more, ""];
 }
 
 async function checkCluster(

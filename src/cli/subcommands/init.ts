@@ -27,8 +27,10 @@ export async function init(cli: Cli, flags: InitFlags): Promise<number> {
   }
 }
 
-async function setUp(cli: Cli, flags: InitFlags): Promise<number> {
-  const { io, env, signal } = cli;
+async function setUp(cli: Cli, given: InitFlags): Promise<number> {
+  const { io, signal } = cli;
+  const { SEALWATCH_BACKUPS: backups, SEALWATCH_BACKUP_INTERVAL: backupInterval, ...env } = cli.env;
+  const flags = { ...(backups && { backups }), ...(backupInterval && { backupInterval }), ...given };
   const [empty] = findEmptyFlags(flags);
   if (empty !== undefined) throw refusal(empty);
   refuseStrayFlags(flags);
@@ -45,7 +47,7 @@ async function setUp(cli: Cli, flags: InitFlags): Promise<number> {
   if (signal.aborted) throw refusal("stopped; nothing was written");
   for (const mistake of mistakes) io.err(`sealwatch init: ${mistake}`);
   if (mistakes.length > 0) return EXIT.badInput;
-  const draft = makePlan(found, answers, flags.alertmanagerConfig !== undefined);
+  const draft = makePlan(found, answers, flags.alertmanagerConfig !== undefined, env);
   const { clientAddress = await findClientAddress(draft) } = answers;
   const plan = { ...draft, clientAddress: clientAddress === "none" ? undefined : clientAddress };
   const files = await filesOf(plan, await addRunbooks(io, { file: mainFile(flags), config: checked(plan) }), flags);
@@ -55,6 +57,7 @@ async function setUp(cli: Cli, flags: InitFlags): Promise<number> {
 }
 
 function refuseStrayFlags(flags: InitFlags): void {
+  refuseRunFlags(flags);
   const { helm, image, podNamespace, prometheusConfig, alertmanagerConfig, logShipper } = flags;
   if (helm !== undefined && logShipper !== undefined)
     throw refusal("the chart reads the logs of pods by itself; leave out --log-shipper");
@@ -63,6 +66,21 @@ function refuseStrayFlags(flags: InitFlags): void {
   if (helm !== undefined && (prometheusConfig ?? alertmanagerConfig) !== undefined)
     throw refusal(
       "the chart configures the Prometheus operator; leave out --prometheus-config and --alertmanager-config",
+    );
+}
+
+function refuseRunFlags({ exporterOnly, approver, breakGlass, watchOnly, slackChannel, logShipper }: InitFlags): void {
+  const flags = {
+    "--approver": approver,
+    "--break-glass": breakGlass,
+    "--watch-only": watchOnly,
+    "--slack-channel": slackChannel,
+    "--log-shipper": logShipper,
+  };
+  const given = Object.entries(flags).flatMap(([flag, value]) => (value === undefined ? [] : flag));
+  if (exporterOnly === true && given.length > 0)
+    throw refusal(
+      `--exporter-only sets up no people, runbooks or logs; leave it out, or leave out ${given.join(" and ")}`,
     );
 }
 

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
-import { unescape } from "node:querystring";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import { readBackup, type VerifiedBackup } from "../../backup/read-backup.ts";
 import { InvalidSnapshotError, type SnapshotSeal } from "../../backup/read-snapshot.ts";
+import { withAzureScheme } from "../../config/backup-location.ts";
 import { DEFAULT_CONFIG_FILE } from "../../config/default-file.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import { formatDuration } from "../../lib/duration.ts";
@@ -60,12 +60,6 @@ async function openSource(cli: Cli, given: string | undefined, flags: InspectFla
   const { openBucketUrl } = await import("../snapshot/destination-source.ts");
   const isConfigured = config !== DEFAULT_CONFIG_FILE || flags.config !== undefined || existsSync(config);
   return openBucketUrl(cli, isConfigured ? (await loadConfig(cli, config)).clusters : [], url);
-}
-
-/** A blob's URL without a shared access signature needs a login, like `azure://ACCOUNT/CONTAINER/BLOB`. */
-export function withAzureScheme(url: string): string {
-  const [, account, path = ""] = /^https:\/\/([a-z0-9]+)\.blob\.core\.windows\.net\/([^?]*)$/u.exec(url) ?? [];
-  return account === undefined ? url : `azure://${account}/${unescape(path)}`;
 }
 
 async function openHttp({ env, signal }: Cli, written: string): Promise<SnapshotSource> {

@@ -13,7 +13,7 @@ import { noticeOf } from "../../vocabulary/cluster-notice.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { clientQuotes } from "../../vocabulary/select-quotes.ts";
 import { completeCommands, EXIT, table, type Advising, type Io } from "../io.ts";
-import { nextActionLines, quoteLines } from "../next-action.ts";
+import { nextActionLines, quoteLines, withAdviceFor } from "../next-action.ts";
 import type { AnyTerminal } from "../options.ts";
 import { withReports } from "../reports/with-reports.ts";
 
@@ -28,7 +28,7 @@ export type StatusFlags = {
 type Statuses = readonly ClusterStatus[];
 
 export async function status(terminal: AnyTerminal, cluster: string | undefined, flags: StatusFlags): Promise<number> {
-  const { io } = terminal;
+  const io = "server" in terminal ? terminal.io : withAdviceFor(terminal.io, terminal.settings);
   const { json, login } = flags;
   if (login && "server" in terminal) {
     io.err("sealwatch status: a server reads the clusters with its own login; leave out --login");
@@ -40,7 +40,7 @@ export async function status(terminal: AnyTerminal, cluster: string | undefined,
     const first = await read();
     if (!flags.watch)
       for (const line of json ? [JSON.stringify(reportsOf(first, io), undefined, 2)] : linesOf(first, io)) io.out(line);
-    const last = flags.watch ? await watch(terminal, { first, read, json }) : first;
+    const last = flags.watch ? await watch({ ...terminal, io }, { first, read, json }) : first;
     return last.every(({ view }) => view.serves);
   });
 }

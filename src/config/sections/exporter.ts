@@ -38,6 +38,13 @@ export const DEFAULT_COLLECTORS = COLLECTORS.filter((name) => !OPT_IN.includes(n
 
 const Collectors = z.array(z.enum(COLLECTORS));
 
+/** A list replaces the default collectors, and a map turns single ones on or off. */
+const CollectorChoice = z
+  .union([Collectors, z.strictObject(Object.fromEntries(COLLECTORS.map((name) => [name, z.boolean().optional()])))])
+  .transform((choice) =>
+    Array.isArray(choice) ? choice : COLLECTORS.filter((name) => choice[name] ?? DEFAULT_COLLECTORS.includes(name)),
+  );
+
 /** Adds Vault's own metrics to sealwatch's. */
 const Passthrough = z.strictObject({
   mode: z.enum(["off", "active", "all"]).default("off").describe("Which nodes' own metrics are added to sealwatch's."),
@@ -77,7 +84,9 @@ export const Exporter = z.strictObject({
   readInterval: Duration.prefault("15s").describe(
     "How long scrapes, pages and the bot share a read that Vault audits. Settings are shared for a multiple of it. `0s` reads everything at every scrape.",
   ),
-  collectors: Collectors.default(DEFAULT_COLLECTORS).describe("Collectors that `/metrics` runs on every cluster."),
+  collectors: CollectorChoice.prefault(DEFAULT_COLLECTORS).describe(
+    "Collectors that `/metrics` runs on every cluster. A map such as `{ host: true, tokens: false }` changes single collectors, and a list names all.",
+  ),
   passthrough: Passthrough.prefault({}),
   modules: z
     .record(z.string().regex(/^[a-z0-9_-]+$/u), Module)

@@ -39,6 +39,7 @@ const DEADLINE_SHARE = 0.25;
 /** Read from the active node, because standbys do not know about ceremonies. */
 export const ceremonies = defineFact<readonly OpenCeremony[]>({
   policy: ceremonyPolicy(["root-token", "rekey", "recovery-rekey"]),
+  collector: "ceremonies",
   read: async (reads) => {
     const active = await reads.active();
     const budget = callBudget(reads, DEADLINE_SHARE);

@@ -69,7 +69,10 @@ export type Fact<T> = {
   readonly only?: Exclude<Product, "unknown">;
   /** The first version that reports the fact. Its absence in older versions is no fault. */
   readonly since?: string;
-  /** The collector whose requests and policy the fact shares. The fact is read only while that collector is in use. */
+  /**
+   * The collector whose requests the fact shares. The fact is read only while that collector is in use. If the caller
+   * names no collectors, a fact with its own `policy` is read too.
+   */
   readonly collector?: string;
   /** Throws `FailureError` if the fact cannot be read. */
   readonly read: (reads: FactReads, before: Dated<T> | undefined) => Promise<T>;

@@ -77,6 +77,7 @@ export const limits = defineFact<RateLimitViolations>({
     { path: "sys/quotas/rate-limit/", capabilities: ["list"] },
     { path: "sys/metrics", capabilities: ["read"] },
   ],
+  collector: "quotas",
   native: [VIOLATIONS],
   comparesCounters: true,
   read: async (reads, before) => {

@@ -1,4 +1,5 @@
 import { createDiagnosis, DIAGNOSIS_NATIVE, DIAGNOSIS_POLICY, type Diagnosis } from "../../diagnosis/diagnosis.ts";
+import { FACTS } from "../../diagnosis/facts/index.ts";
 import type { Operation, Operations } from "../../diagnosis/facts/operations.ts";
 import { sealsInForce } from "../../diagnosis/evaluation/intentional-seal.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
@@ -29,7 +30,18 @@ const operation = gauge(
 
 const OF_FEATURES = FEATURES.flatMap(({ diagnosisMetrics }) => diagnosisMetrics ?? []);
 
-export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()): Collector {
+/** The policy rules of the facts that are read with these collectors. */
+function policyWith(enabled: readonly string[]): Collector["policy"] {
+  const read = Object.values(FACTS).filter(({ collector }) => collector === undefined || enabled.includes(collector));
+  const paths = new Set(read.flatMap(({ policy }) => policy.map(({ path }) => path)));
+  return DIAGNOSIS_POLICY.filter(({ path }) => paths.has(path));
+}
+
+/** `enabled` are the collectors in use; default: all. */
+export function createProblemsCollector(
+  diagnosis: Diagnosis = createDiagnosis(),
+  enabled?: readonly string[],
+): Collector {
   return {
     name: "problems",
     help: "What is wrong with the cluster, in the same words as everywhere in sealwatch.",
@@ -44,7 +56,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
       ...OF_FEATURES.flatMap(({ families }) => families),
       ...AUDIT_LOG_FAMILIES,
     ],
-    policy: DIAGNOSIS_POLICY,
+    policy: enabled === undefined ? DIAGNOSIS_POLICY : policyWith(enabled),
     native: DIAGNOSIS_NATIVE,
     graceMs: 100,
     async collect(context) {

@@ -43,7 +43,8 @@ export function explainIssue(issue: z.core.$ZodIssue, context: ValidationContext
 
 function unknownKey(path: DocumentPath, key: string, { schema, value, choose }: ValidationContext): DocumentProblem {
   const found = schemaAt(schema, value, path, choose);
-  const chosen = found instanceof z.ZodUnion ? meantOption(found, valueAt(value, path), choose) : found;
+  const chosen =
+    found instanceof z.ZodUnion ? (meantOption(found, valueAt(value, path), choose) ?? onlyMapOf(found)) : found;
   const bare = chosen === undefined || typeof chosen === "string" ? undefined : bareSchema(chosen);
   const known = bare instanceof z.ZodObject ? Object.keys(bare.shape) : [];
   const cut = nearest(key, known) === undefined ? keyOfCutText(valueAt(value, path), key, known) : undefined;
@@ -52,6 +53,11 @@ function unknownKey(path: DocumentPath, key: string, { schema, value, choose }: 
       ? suggestion(key, known)
       : `; if it is part of "${cut}", put the text in quotes: between { and } a comma ends it`;
   return { path: [...path, key], on: "key", rule: "unknown-key", message: `unknown key "${hideLogin(key)}"${advice}` };
+}
+
+function onlyMapOf({ options }: z.ZodUnion): z.core.$ZodType | undefined {
+  const maps = options.filter((option) => bareSchema(option) instanceof z.ZodObject);
+  return maps.length === 1 ? maps[0] : undefined;
 }
 
 /**

@@ -151,7 +151,7 @@ describe("sealwatch init", () => {
 
   it("asks only what it cannot find out, and again after a wrong answer", async () => {
     await using fixture = await startInitFixture();
-    const typed = ["#vault", " C0VAULT ", "alice", "alice=U01 , bob = U02,", "", "", ""];
+    const typed = ["", "#vault", " C0VAULT ", "alice", "alice=U01 , bob = U02,", "", "", ""];
     const asked: string[] = [];
 
     const { code } = await fixture.init([], { ask: async (question) => (asked.push(question), typed.shift()) });

@@ -7,7 +7,7 @@ import { PutObjectCommand } from "@aws-sdk/client-s3";
 import { BlobSASPermissions } from "@azure/storage-blob";
 import { describe, expect, it } from "@jest/globals";
 import { openBucketUrl } from "../../../src/cli/snapshot/destination-source.ts";
-import { withAzureScheme } from "../../../src/cli/subcommands/snapshot-inspect.ts";
+import { withAzureScheme } from "../../../src/config/backup-location.ts";
 import { Backup } from "../../../src/config/sections/backup/backup.ts";
 import { makeSnapshot } from "../../backup/make-snapshot.ts";
 import { AZURITE_ACCOUNT, AZURITE_KEY, startAzurite } from "../../support/azurite.ts";

@@ -1,4 +1,4 @@
-/* What the tests of "Add a pager" in docs/alerting.md share. */
+/* What the tests of "Add a pager" in docs/exporter.md share. */
 import { once } from "node:events";
 import { mkdir, symlink } from "node:fs/promises";
 import { createServer } from "node:http";
@@ -8,17 +8,22 @@ import { text } from "node:stream/consumers";
 import { alertmanagerFile } from "../../../src/cli/init/monitoring.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { blocks, shellLines } from "../repository/markdown-commands.ts";
-import { ALERTING, whoRuns } from "../repository/who-runs.ts";
+import { EXPORTER, whoRuns } from "../repository/who-runs.ts";
 import type { Account } from "./quick-start-shell.ts";
 
 const [EMPTY_RECEIVERS = "", PAGERDUTY_RECEIVERS = ""] = blocks
-  .filter(({ file, language }) => file === ALERTING && language === "yaml")
+  .filter(({ file, language }) => file === EXPORTER && language === "yaml")
   .map(({ block }) => block.replaceAll(/^ {3}/gmu, "  "));
 
 /** The alertmanager.yml that `init` writes for a sealwatch at `target`, before and after the guide's edit. */
 export async function alertmanagerTexts(target: string): Promise<Record<"written" | "edited", string>> {
   const { text: written } = await alertmanagerFile({ target }, undefined);
-  return { written, edited: written.replace(EMPTY_RECEIVERS, () => PAGERDUTY_RECEIVERS) };
+  return { written, edited: withPager(written) };
+}
+
+/** The guide's edit of an alertmanager.yml. */
+export function withPager(written: string): string {
+  return written.replace(EMPTY_RECEIVERS, () => PAGERDUTY_RECEIVERS);
 }
 
 /** The guide's commands in their order, with `address` in place of its Alertmanager. */

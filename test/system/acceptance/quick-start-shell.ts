@@ -4,7 +4,11 @@ import { once } from "node:events";
 export type Account = { readonly cwd: string; readonly env: NodeJS.ProcessEnv; readonly uid?: number | undefined };
 
 /** A command line that runs, in a process group of its own. Disposal kills all that it started. */
-export type RunningCommand = AsyncDisposable & { readonly said: () => string; readonly ended: Promise<number | null> };
+export type RunningCommand = AsyncDisposable & {
+  readonly said: () => string;
+  readonly ended: Promise<number | null>;
+  readonly signal: (signal: NodeJS.Signals) => void;
+};
 
 export function startLine(line: string, { cwd, env, uid }: Account): RunningCommand {
   const child = spawn("bash", ["-c", line], {
@@ -21,6 +25,7 @@ export function startLine(line: string, { cwd, env, uid }: Account): RunningComm
   return {
     said: () => said,
     ended,
+    signal: (signal) => void child.kill(signal),
     [Symbol.asyncDispose]: async () => {
       if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
         process.kill(-child.pid, "SIGKILL");

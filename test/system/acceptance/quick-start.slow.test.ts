@@ -1,21 +1,17 @@
-import { chmod, chown, copyFile, mkdir, readdir, readFile, rm, stat, symlink, writeFile } from "node:fs/promises";
+import { chown, copyFile, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterAll, expect, it, jest } from "@jest/globals";
+import { expect, it, jest } from "@jest/globals";
 import { findFreePorts } from "../../../src/demo/openbao/free-ports.ts";
-import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { AUDIT_DEVICES } from "../../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { cacheFirstSuccess } from "../../../src/lib/cache.ts";
 import { shellLines } from "../repository/markdown-commands.ts";
 import { QUICK_START } from "../repository/who-runs.ts";
-import { requireBinary } from "../../support/binaries.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { portsOfWorker } from "../../support/ports.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { applyAdditions } from "./apply-additions.ts";
-import { runLine, startLine, type Account } from "./quick-start-shell.ts";
-import { copyCheckout } from "./reader-shell.ts";
+import { BOB, installed, openShells, publicDirectory } from "./installed-shells.ts";
+import { runLine, startLine } from "./quick-start-shell.ts";
 
 /*
  * Types the lines of the quick start, in their order. It puts in only what a reader would (the active node, the run's
@@ -23,55 +19,8 @@ import { copyCheckout } from "./reader-shell.ts";
  */
 jest.setTimeout(900_000);
 
-const [INSTALL = "", ...LINES] = shellLines.filter(({ file }) => file === QUICK_START).map(({ line }) => line);
-const BOB = process.getuid?.() === 0 ? 65_534 : undefined;
+const [, ...LINES] = shellLines.filter(({ file }) => file === QUICK_START).map(({ line }) => line);
 const SLOWLY = { timeoutMs: 180_000, everyMs: 500 };
-
-const shared = new AsyncDisposableStack();
-afterAll(async () => await shared.disposeAsync());
-
-/** A directory that Bob can enter too. */
-async function publicDirectory(stack: AsyncDisposableStack): Promise<string> {
-  const { path } = stack.use(await temporaryDirectory());
-  await chmod(path, 0o755);
-  return path;
-}
-
-const installed = cacheFirstSuccess(async () => {
-  const given = process.env["SEALWATCH_INSTALLED"];
-  if (given !== undefined) return given;
-  const prefix = await publicDirectory(shared);
-  const cwd = await copyCheckout(prefix);
-  await runLine("npm pack", { cwd, env: process.env });
-  await runLine(INSTALL, { cwd, env: { ...process.env, npm_config_prefix: prefix } });
-  return prefix;
-});
-
-/** A shell that is logged in at a standby, as `vault login` leaves it, and has only its own product's program. */
-async function openShells(
-  root: string,
-  cluster: OpenBaoCluster,
-  prefix: string,
-): Promise<Record<"you" | "bob", Account>> {
-  const [program, variables] = cluster.product === "vault" ? ["vault", "VAULT"] : ["bao", "BAO"];
-  for (const folder of ["bin", "you/empty", "bob"]) await mkdir(join(root, folder), { recursive: true });
-  // Node is copied, because it may be installed where Bob cannot read it.
-  await copyFile(process.execPath, join(root, "bin/node"));
-  await symlink(requireBinary(cluster.product), join(root, "bin", program));
-  for (const tool of ["prometheus", "alertmanager"] as const)
-    await symlink(requireBinary(tool), join(root, "bin", tool));
-  await writeFile(join(root, "you/.vault-token"), cluster.rootToken, { mode: 0o600 });
-  const active = await cluster.activeNode();
-  const PATH = [join(prefix, "bin"), join(root, "bin"), "/usr/bin", "/bin"].join(":");
-  const env = {
-    PATH,
-    HOME: join(root, "you"),
-    [`${variables}_ADDR`]: cluster.nodes.find(({ name }) => name !== active.name)?.address,
-    [`${variables}_CACERT`]: cluster.caFile,
-  };
-  const home = join(root, "bob");
-  return { you: { cwd: join(root, "you/empty"), env }, bob: { cwd: home, env: { PATH, HOME: home }, uid: BOB } };
-}
 
 async function textsIn(directory: string): Promise<Readonly<Record<string, string>>> {
   const entries = (await readdir(directory, { recursive: true, withFileTypes: true })).filter((entry) =>

@@ -61,6 +61,7 @@ describeWith(["helm"], "the chart, when nodes are discovered among pods", () => 
 
   it.each([
     { where: "/metrics", exporter: { collectors: ["node", "hardening"] } },
+    { where: "a map", exporter: { collectors: { hardening: true, tokens: false } } },
     { where: "a module", exporter: { modules: { audit: { collectors: ["hardening"] } } } },
   ])("also lets it list the network policies when $where runs the collector hardening", async ({ exporter }) => {
     const { of } = await render([], {

@@ -21,13 +21,15 @@ const KNOWN_HERE =
   /^(?:(?:sealwatch|vault|promtool|amtool|sed|umask|useradd) |npm run test:all -- |\(umask |source <\(sealwatch |npm run (?:generate|bench)$|npm run (?:chaos|fuzz) -- )/u;
 
 export const QUICK_START = "docs/getting-started.md";
-export const ALERTING = "docs/alerting.md";
+export const EXPORTER = "docs/exporter.md";
 
-type Runner = "documented-commands" | "quick-start" | "add-a-pager" | "nobody";
+type Runner = "documented-commands" | "quick-start" | "exporter-page" | "add-a-pager" | "nobody";
 
 export function whoRuns(line: string, file?: string): Runner | undefined {
   if (file === QUICK_START) return "quick-start";
-  if (file === ALERTING && /^(?:amtool|curl) /u.test(line)) return "add-a-pager";
+  if (file === EXPORTER) return /^amtool |^curl .*reload$/u.test(line) ? "add-a-pager" : "exporter-page";
+  // The README repeats the first command of that page.
+  if (line.startsWith("sealwatch serve --backups ")) return "exporter-page";
   if (NOT_RUN.some(([form]) => form.test(line))) return "nobody";
   return KNOWN_HERE.test(line) ? "documented-commands" : undefined;
 }
