@@ -74,7 +74,10 @@ describe("the server where nobody can start a run", () => {
       const { out } = await call([command, "--config", site.file], site.env);
       expect(out).not.toContain("no recent listing");
       const [, ...advised] = /sealwatch (?:run|runbook) .*/u.exec(out)?.[0].split(" ") ?? [];
-      expect(await call([...advised, "--config", site.file], site.env)).toMatchObject({ code: 0, out: expect.stringContaining("operator unseal") });
+      expect(await call([...advised, "--config", site.file], site.env)).toMatchObject({
+        code: 0,
+        out: expect.stringContaining("operator unseal"),
+      });
     }
     expect(await site.written()).toEqual([]);
     expect(served.output()).not.toMatch(/store/u);

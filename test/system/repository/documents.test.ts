@@ -87,7 +87,7 @@ describe("the documents", () => {
 
 describe("ARCHITECTURE.md", () => {
   it("has a line for every folder of src, in the order in which they may know each other", async () => {
-    const { rooms } = (await import(join(root, ".dependency-cruiser.js"))) as { rooms: readonly string[] };
+    const { rooms } = (await import(join(root, "tools/layers.js"))) as { rooms: readonly string[] };
     const text = (await readText("docs/ARCHITECTURE.md")) ?? "";
 
     expect([...text.matchAll(/^- `src\/(?<folder>[\w-]+)\/`/gmu)].map(([, folder]) => folder)).toEqual(rooms);

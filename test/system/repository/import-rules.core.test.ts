@@ -10,7 +10,8 @@ type Rules = {
   readonly parts: Readonly<Record<string, Part>>;
 };
 
-const { default: config, rooms, parts } = (await import(join(root, ".dependency-cruiser.js"))) as Rules;
+const { default: config } = (await import(join(root, ".dependency-cruiser.js"))) as Pick<Rules, "default">;
+const { rooms, parts } = (await import(join(root, "tools/layers.js"))) as Omit<Rules, "default">;
 
 const CRUISER = ".bin/depcruise";
 

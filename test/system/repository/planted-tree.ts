@@ -16,7 +16,7 @@ export type PlantedTree = AsyncDisposable & {
 /** What a tool said. */
 export type ToolResult = { readonly exitCode: number; readonly stdout: string; readonly stderr: string };
 
-const SET_UP = ["package.json", "tsconfig.json", ".dependency-cruiser.js", ".oxlintrc.json"];
+const SET_UP = ["package.json", "tsconfig.json", ".dependency-cruiser.js", "tools/layers.js", ".oxlintrc.json"];
 
 /** Plants files (path in the tree → text) beside the repository's own rules and packages. */
 export async function plantTree(files: Readonly<Record<string, string>>): Promise<PlantedTree> {
