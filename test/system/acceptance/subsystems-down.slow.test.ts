@@ -32,6 +32,7 @@ async function start(parts: object, env: Record<string, string> = {}): Promise<S
     listen: "127.0.0.1:0",
     clusters: [{ name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:1" }] }],
     alertmanager: { token: { env: "WEBHOOK" } },
+    access: { people: [{ name: "erin", role: "responder", cli: "erin" }] },
     ...parts,
   };
   await writeFile(file, stringify(config));

@@ -163,9 +163,9 @@ describeOnBoth(["helm", "ip"], "a visitor of the chart's pod from another networ
     });
   });
 
-  describe("with the default values", () => {
+  describe("with a person, and otherwise the default values", () => {
     beforeAll(async () => {
-      await startPod({});
+      await startPod({ access: { people: [{ name: "erin", role: "responder", cli: "erin" }] } });
     });
 
     it("finds no run, log text or name on any route, even if it claims to be on loopback", async () => {

@@ -30,7 +30,7 @@ export function describeTarball(listPacked: () => readonly string[]): void {
 
     it("holds no sources and no tests but those that `sealwatch runbook test` plays", () => {
       const surplus = packed.filter((path) => /(?<![.]d)[.]ts$|(?:^|\/)test\/|[.]test[.]/u.test(path));
-      expect(surplus.filter((path) => !/^runbooks\/[\w-]+(?:[.]part)?[.]test[.]yaml$/u.test(path))).toEqual([]);
+      expect(surplus.filter((path) => !/^runbooks\/tests\/[\w-]+(?:[.]part)?[.]test[.]yaml$/u.test(path))).toEqual([]);
     });
 
     it("holds everything that is read or started by its path", async () => {
