@@ -67,7 +67,8 @@ steps:
     ["include: inner", {}],
     [SAVE, VOIDED],
   ])("ends the run while it stands at %s, also after a crash", async (step, more) => {
-    const test = { cluster: { snapshots: [] }, changes: lose("work"), expect: { ...STOPPED, ...more } };
+    const people = step.includes("irreversible") ? [{ at: "work", answer: "continue" }] : [];
+    const test = { cluster: { snapshots: [] }, people, changes: lose("work"), expect: { ...STOPPED, ...more } };
     expect(await differences(guarded(step), test, { crashEverywhere: true })).toEqual([]);
   });
 
