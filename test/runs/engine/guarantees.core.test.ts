@@ -105,9 +105,11 @@ describe("a goal", () => {
 const WORK = { id: "work", title: "Do it", manual: "Run this.", commands: ["the-command"] };
 
 /** One change every 30 s, and then the step is skipped. */
-async function guarded(remedy: object, cluster: object, story: readonly object[]) {
+/** `answer` is what a person says at the point of no return, if the run reaches one. */
+async function guarded(remedy: object, cluster: object, story: readonly object[], answer?: string) {
   const changes = story.map((change, index) => ({ when: "work", after: `${30 * (index + 1)}s`, do: [change] }));
-  const people = [{ at: "work", after: `${30 * (story.length + 1)}s`, skip: "enough" }];
+  const skip = { at: "work", after: `${30 * (story.length + 1)}s`, skip: "enough" };
+  const people = answer === undefined ? [skip] : [{ at: "work", answer }, skip];
   return await played({ steps: [{ ...WORK, remedy }] }, { cluster, changes, people });
 }
 
@@ -195,7 +197,8 @@ describe.each(["vault", "openbao"])("a remedy on %s", (product) => {
       { remedy: peers, cluster: { storage: "consul", faults: [{ stop: [A, B] }, { seal: C }] } },
     ],
   ])("%s: %s", async (_name, states, { remedy, cluster = {}, story = [] }) => {
-    expect(statesIn((await guarded(remedy, { product, ...cluster }, story)).events)).toBe(states);
+    const answer = states.startsWith("confirming") ? "prod" : undefined;
+    expect(statesIn((await guarded(remedy, { product, ...cluster }, story, answer)).events)).toBe(states);
   });
 });
 
@@ -220,7 +223,7 @@ describe("a guarded step", () => {
   });
 
   it("has its commands only while it is shown, and the prohibition as its title while it is withdrawn", async () => {
-    const { events, run } = await guarded({ ...restart, irreversible: "No way back." }, {}, [{ stop: B }]);
+    const { events, run } = await guarded({ ...restart, irreversible: "No way back." }, {}, [{ stop: B }], "continue");
     const moments = events.slice(1).map((_event, index) => replay(events.slice(0, index + 1)) as OpenRun);
     const views = moments.map(viewRun);
 
