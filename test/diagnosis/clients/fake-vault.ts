@@ -1,6 +1,7 @@
 import { dependencies } from "../../../src/diagnosis/facts/dependencies.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { certificateWithDates, crlWithDates } from "../../../src/sandbox/vault/der.ts";
+import { ALERT_THRESHOLDS } from "../../../src/vocabulary/alert-thresholds.ts";
 import { evaluateSketch, NOW, buildClusterState } from "../cluster-state.ts";
 
 export const HOUR = 3_600_000;
@@ -49,6 +50,7 @@ export function watch(answers, { tokens = [] } = {}) {
   const poll = async (afterMs = 0) => {
     const at = (vault.at += afterMs);
     const reads = {
+      thresholds: ALERT_THRESHOLDS,
       cluster: { clients: { tokens } },
       clock: { now: () => at },
       timeoutMs: 9000,
