@@ -58,6 +58,9 @@ describe("the series of the exporter", () => {
       "sealwatch_mount_successes_total",
       // Only with clients.secrets: test/features/secret-rotation.
       "sealwatch_prefix_misconfigured",
+      // Only where runs can be started: test/app/reload.core.test.ts.
+      "sealwatch_runbooks_last_reload_success_timestamp_seconds",
+      "sealwatch_runbooks_last_reload_successful",
       // Only with clients.secrets: test/features/secret-rotation.
       "sealwatch_secrets",
       "sealwatch_secrets_checked",
