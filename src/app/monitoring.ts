@@ -15,7 +15,7 @@ import type { SlackMetrics } from "../slack/metrics.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
 import { createBackupWatches, type BackupWatches } from "./backups.ts";
 import { loginDependencies, openClusters, type Clusters } from "./clusters.ts";
-import { createMemoryStore } from "./memory-store.ts";
+import { createStandInStore } from "./stand-in-store.ts";
 import { createExporter, openSlackMetrics, selfGauges, type Exporter } from "./metrics.ts";
 import { openDiagnosis, type Diagnoses, type DiagnosisOptions } from "./open-diagnosis.ts";
 import { createSubsystems, subsystemFamily, whyNoStore, type Subsystems } from "./subsystems.ts";
@@ -147,7 +147,7 @@ function lazyRunMetrics({ reloadable, logger }: MonitoringOptions): MonitoringCo
 }
 
 function deferredStoreOf(mode: MonitoringContext["mode"], parts: Subsystems): DeferredStore {
-  const memory = createMemoryStore();
+  const memory = createStandInStore();
   return createDeferredStore(
     () => whyNoStore(parts.status()),
     () => (mode.hasStore ? undefined : memory),

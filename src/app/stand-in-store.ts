@@ -5,7 +5,7 @@ import type { StandIn } from "../runs/store/deferred-store.ts";
  * Stands in for the store of a server that uses none. It has no runs and no alerts, and keeps records, such as the
  * clusters' history, until the process ends. No other replica shares it, so every lock is free.
  */
-export function createMemoryStore(): StandIn {
+export function createStandInStore(): StandIn {
   const records = new Map<string, string>();
   const none = async (): Promise<never[]> => [];
   const nothing = async (): Promise<undefined> => undefined;
