@@ -83,8 +83,12 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
   const operatorOf = createOperatorReader(config, env);
   const create = (reader: Poll["reader"]): Diagnosis => {
     const view = viewWithin(options.view, reader === "scrape" ? SCRAPE_STORE_MS : STORE_MS);
+    const sourcesOfFeatures = (cluster: string): Sources => {
+      const poll = { cluster, storedName: storedName(config(), cluster), reader, view };
+      return Object.assign({}, ...features.map(({ sources }) => sources?.(poll))) as Sources;
+    };
     return withSources(diagnosis, ({ cluster, cluster: { name }, collectors }) => ({
-      ...(Object.assign({}, ...features.map(({ sources }) => sources?.({ cluster: name, reader, view }))) as Sources),
+      ...sourcesOfFeatures(name),
       logs: logsOf(cluster),
       auditDevice: config().auditLog?.recoverErrors,
       backups: backupsOf(options, name),

@@ -144,6 +144,8 @@ export type FeatureContext = {
 /** One poll of the diagnosis. */
 export type Poll = {
   readonly cluster: string;
+  /** The name under which the store has this cluster's runs. */
+  readonly storedName: string;
   readonly reader: "scrape" | "status" | "run";
   /** Throws if the store takes longer than this reader can wait. */
   readonly view: ViewStore;

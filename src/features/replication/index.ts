@@ -1,4 +1,4 @@
-import type { Feature, FeatureContext, OpenFeature } from "../feature.ts";
+import type { Feature, OpenFeature } from "../feature.ts";
 import { replication as collector } from "./collector.ts";
 import { failover, type Failover, type Promotion } from "./failover.ts";
 import { replacedPrimary } from "./problems/replaced-primary.ts";
@@ -26,14 +26,13 @@ export const replication: Feature = {
   open,
 };
 
-function open({ config }: FeatureContext): OpenFeature {
+function open(): OpenFeature {
   const read = createRecordedPromotions();
   return {
-    sources: ({ cluster, view }) => ({
+    sources: ({ storedName, view }) => ({
       promotions: async () => {
-        const { storedName } = await import("../../config/environment.ts");
         const all = (await view(async ({ runs }) => await read(runs))) ?? [];
-        return all.filter((each) => each.cluster !== storedName(config(), cluster));
+        return all.filter((each) => each.cluster !== storedName);
       },
     }),
   };
