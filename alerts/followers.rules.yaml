@@ -23,6 +23,7 @@ groups:
             unless on (vault_cluster, vault_node)
               sealwatch_problem{problem=~"cut-off-standby|misplaced-member|missing-key"}
             unless on (vault_cluster, vault_node) ALERTS{alertname="VaultStandbyStalled", alertstate="firing"}
+            unless on (vault_cluster, vault_node) sealwatch_maintenance_end_timestamp_seconds
         for: 10m
         labels:
           severity: warning

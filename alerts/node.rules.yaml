@@ -8,6 +8,7 @@ groups:
         # another cluster's or no member, has an alert that says so. The clients' address is no node: VaultBalancerDown reports it.
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_node_up{vault_node!="client-address"}) == 0
+            unless on (vault_cluster, vault_node) sealwatch_maintenance_end_timestamp_seconds
             unless on (vault_cluster, vault_node) sealwatch_problem{problem=~"address-down|balancer-down|certificate-ended|certificate-not-begun|certificate-other-name"}
             unless on (vault_cluster, vault_node) sealwatch_problem{problem=~"certificate-unknown-authority|client-certificate-refused|data-rolled-back|foreign-node|non-member"}
             unless on (vault_cluster, vault_node) (

@@ -24,13 +24,14 @@ groups:
             and on (vault_cluster) max by (vault_cluster) (sealwatch_raft_margin) <= 0
             and on (vault_cluster) max by (vault_cluster) (sealwatch_raft_expected_margin) > 0
             unless on (vault_cluster) max by (vault_cluster) (sealwatch_raft_autopilot_healthy) == 1
+            unless on (vault_cluster, vault_node) sealwatch_maintenance_end_timestamp_seconds
             unless on (vault_cluster) (
               sealwatch_problem_judged{problem="quorum-at-risk"} == 1
                 unless on (vault_cluster) sealwatch_problem{problem=~"foreign-node|leader-writes-nothing|missing-key|quorum-at-risk|sealed-node|two-leaders"}
             )
           or on (vault_cluster)
           max by (vault_cluster, vault_node, raft_node_id) (sealwatch_raft_peer_voter)
-            and on (vault_cluster, vault_node) sealwatch_problem{problem="quorum-at-risk", vault_node!=""}
+            and on (vault_cluster, vault_node) sealwatch_problem{problem="quorum-at-risk", vault_node!="", maintenance=""}
           or
           max by (vault_cluster, vault_node, raft_node_id) (ALERTS{alertname="VaultQuorumAtRisk", alertstate="firing"})
             and on (vault_cluster, vault_node) max by (vault_cluster, vault_node) (sealwatch_node_up) == 0

@@ -10,6 +10,9 @@
 #   works alone.
 # - `cluster:sealwatch_threshold:last` is a threshold from sealwatch.yaml, which sealwatch publishes. The rule remembers it
 #   while sealwatch restarts. Without that series, it gives the default to every cluster that has the alert's metric.
+# - While a run has taken a node down on purpose, sealwatch publishes `sealwatch_maintenance_end_timestamp_seconds` for that
+#   node, and labels its problems `maintenance`. The node's own alerts leave it out, so their `for` begins when that ends.
+#   No alert about the whole cluster does so.
 # - severity: critical wakes somebody, warning is for working hours.
 # - No page fires for more than an hour on stale data. A ticket then says what is still known: VaultNodeUnreachable
 #   or VaultProblemUnconfirmed.
@@ -30,6 +33,7 @@ groups:
         expr: |
           max by (vault_cluster, vault_node) (sealwatch_node_sealed{vault_node!="client-address"}) == 1
             unless on (vault_cluster, vault_node) sealwatch_problem{problem="removed-node"}
+            unless on (vault_cluster, vault_node) sealwatch_maintenance_end_timestamp_seconds
           or
           max by (vault_cluster, vault_node) (sealwatch_node_up) == 0
             and on (vault_cluster, vault_node) ALERTS{alertname="VaultNodeSealed", alertstate="firing"}

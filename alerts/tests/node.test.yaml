@@ -138,3 +138,13 @@ tests:
       - { series: 'sealwatch_problem{vault_cluster="edge",vault_node="lb",problem="address-down"}', values: "1x20" }
     alert_rule_test:
       - { eval_time: 10m, alertname: VaultNodeUnreachable }
+
+  - name: "does not fire: for a node in maintenance, until five minutes after that has ended"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_node_up{vault_cluster="prod",vault_node="vault-2"}', values: "0x40" }
+      - series: 'sealwatch_maintenance_end_timestamp_seconds{vault_cluster="prod",vault_node="vault-2",run="R1"}'
+        values: "1800x19 stale"
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 14m30s }
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 15m, exp_samples: [{ labels: "{}", value: 1 }] }

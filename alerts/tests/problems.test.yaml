@@ -174,3 +174,14 @@ tests:
     promql_expr_test:
       - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: [{ labels: "{}", value: 1 }] }
       - { expr: count(ALERTS), eval_time: 30m30s }
+
+  - name: "does not fire: for a problem of a node in maintenance, until it has outlasted the maintenance"
+    interval: 30s
+    input_series:
+      - series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-2",problem="standby-fails",severity="critical",alertname="VaultStandbyFails",maintenance="true"}'
+        values: "1x19 stale"
+      - series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-2",problem="standby-fails",severity="critical",alertname="VaultStandbyFails"}'
+        values: "_x20 1x10"
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 10m30s }
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 11m, exp_samples: [{ labels: "{}", value: 1 }] }

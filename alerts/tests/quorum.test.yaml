@@ -361,3 +361,26 @@ tests:
         eval_time: 4m
         exp_samples: [{ labels: "{}", value: 1 }]
       - { expr: 'count(ALERTS{alertname="VaultQuorumAtRisk",alertstate="firing"})', eval_time: 5m }
+
+  - name: "does not fire: for a voter in maintenance; a second voter does"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_raft_margin{vault_cluster="prod"}', values: "0x30" }
+      - { series: 'sealwatch_raft_expected_margin{vault_cluster="prod"}', values: "1x30" }
+      - series: 'sealwatch_raft_peer_voter{vault_cluster="prod",vault_node="vault-1",raft_node_id="n1"}'
+        values: "1x30"
+      - series: 'sealwatch_raft_peer_voter{vault_cluster="prod",vault_node="vault-2",raft_node_id="n2"}'
+        values: "1x30"
+      - series: 'sealwatch_raft_peer_healthy{vault_cluster="prod",vault_node="vault-1",raft_node_id="n1"}'
+        values: "1x19 0x10"
+      - series: 'sealwatch_raft_peer_healthy{vault_cluster="prod",vault_node="vault-2",raft_node_id="n2"}'
+        values: "0x30"
+      - series: 'sealwatch_problem{vault_cluster="prod",vault_node="vault-2",problem="quorum-at-risk",maintenance="true"}'
+        values: "1x30"
+      - series: 'sealwatch_maintenance_end_timestamp_seconds{vault_cluster="prod",vault_node="vault-2",run="R1"}'
+        values: "1800x30"
+    promql_expr_test:
+      - { expr: count(ALERTS), eval_time: 9m }
+      - expr: count by (vault_node) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{ labels: '{vault_node="vault-1"}', value: 1 }]

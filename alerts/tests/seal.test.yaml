@@ -222,3 +222,16 @@ tests:
         eval_time: 62m
         exp_samples: [{ labels: "{}", value: 1 }]
       - { expr: 'count(ALERTS{alertname="VaultNodeSealed",alertstate="firing"})', eval_time: 64m }
+
+  - name: "does not fire: for a node in maintenance, until a minute after that has ended; another node does"
+    interval: 30s
+    input_series:
+      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-1"}', values: "0x9 1x20" }
+      - { series: 'sealwatch_node_sealed{vault_cluster="prod",vault_node="vault-2"}', values: "1x30" }
+      - series: 'sealwatch_maintenance_end_timestamp_seconds{vault_cluster="prod",vault_node="vault-2",run="R1"}'
+        values: "1800x19 stale"
+    promql_expr_test:
+      - expr: count by (vault_node) (ALERTS{alertstate="firing"})
+        eval_time: 10m30s
+        exp_samples: [{ labels: '{vault_node="vault-1"}', value: 1 }]
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 11m, exp_samples: [{ labels: "{}", value: 2 }] }

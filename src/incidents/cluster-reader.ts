@@ -26,7 +26,7 @@ export type ClusterIncidents = {
   readonly withoutLogs: readonly Incident[];
 };
 
-type CachedHistory = Pick<History, "problems" | "alerts"> & {
+type CachedHistory = Pick<History, "problems" | "alerts" | "maintenance"> & {
   readonly text: string | undefined;
   readonly watchedUntil: Timestamp | undefined;
   readonly conditions: readonly ConditionPeriod[];
@@ -63,6 +63,10 @@ export class ClusterReader {
 
   async conditions(cluster: string): Promise<readonly ConditionPeriod[]> {
     return (await this.#history(cluster)).conditions;
+  }
+
+  async maintenance(cluster: string): Promise<History["maintenance"]> {
+    return (await this.#history(cluster)).maintenance;
   }
 
   /** `alerts` are those that the store has for this cluster. */

@@ -14,8 +14,8 @@ export function completeConditions({ conditions, seenAt }: History, now: Timesta
     while ((starts.at(-1)?.from ?? -Infinity) >= period.from) starts.pop();
     if (starts.at(-1)?.condition !== period.condition) starts.push(period);
   };
-  for (const { from, to = watchedUntil(seenAt, now), condition } of conditions) {
-    begin({ from, condition });
+  for (const { from, to = watchedUntil(seenAt, now), ...state } of conditions) {
+    begin({ from, ...state });
     // A condition that only one poll saw lasts 1 ms, so that it is not dropped.
     if (to !== undefined) begin({ from: Math.max(to, from + 1), condition: "Unknown" });
   }

@@ -14,7 +14,7 @@ import type { Period } from "./incident.ts";
 export const QUIET_MS = 5 * 60_000;
 
 /** A cluster's history with complete conditions, and its runs, oldest first, without drills and dry runs. */
-export type ClusterRecord = Omit<History, "seenAt"> & { readonly runs: readonly ListedRun[] };
+export type ClusterRecord = Omit<History, "seenAt" | "maintenance"> & { readonly runs: readonly ListedRun[] };
 
 /**
  * Whether the time `at` has come. The derivation reads the clock only through this function, so the caller can tell how
@@ -44,7 +44,9 @@ export function findSpans(record: ClusterRecord, hasPassed: HasPassed): readonly
   const signs = [
     ...record.problems.filter(({ isAcute }) => isAcute).map(problemSpan),
     ...record.alerts.filter(({ isAcute }) => isAcute).map((alert) => alertSpan(alert, record, hasPassed)),
-    ...record.conditions.filter(({ condition }) => condition === "Down").map((down) => outageSpan(down, hasPassed)),
+    ...record.conditions
+      .filter(({ condition, isHandOver }) => condition === "Down" && isHandOver !== true)
+      .map((down) => outageSpan(down, hasPassed)),
   ];
   const observed = joinSpans(signs);
   const ofRuns = record.runs.flatMap((run) => runSpan(run, record, spanAt(observed, run.summary.startedAt)) ?? []);

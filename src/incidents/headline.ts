@@ -48,7 +48,9 @@ function worstOutage({ conditions, problems }: ClusterRecord, hasPassed: HasPass
   const faults = problems.filter(({ name }) => isOutageProblem(name) && !ELECTION_PROBLEMS.has(name));
   const outages = conditions.filter(
     (each) =>
-      each.condition === "Down" && (isLasting(each, hasPassed) || faults.some((fault) => overlaps(fault, each))),
+      each.condition === "Down" &&
+      each.isHandOver !== true &&
+      (isLasting(each, hasPassed) || faults.some((fault) => overlaps(fault, each))),
   );
   return best(outages, (each) => [endOf(each) - each.from]);
 }

@@ -18,6 +18,8 @@ const sign = {
 const RecordedCondition = z.object({
   ...period,
   condition: z.enum(["Healthy", "Degraded", "Down", "Unknown"]),
+  /** The cluster was Down only while a leader in maintenance handed over. */
+  isHandOver: z.boolean().optional(),
 });
 
 const RecordedProblem = z.object({
@@ -44,10 +46,20 @@ const RecordedAlert = z.object({
   reportedAt: z.number(),
 });
 
+/** `to` is the last poll that saw it. */
+const RecordedMaintenance = z.object({
+  from: z.number(),
+  to: z.number(),
+  run: z.string(),
+  title: z.string(),
+  nodes: z.array(z.string()).readonly(),
+});
+
 const Periods = z.object({
   conditions: z.array(RecordedCondition).readonly().default([]),
   problems: z.array(RecordedProblem).readonly().default([]),
   alerts: z.array(RecordedAlert).readonly().default([]),
+  maintenance: z.array(RecordedMaintenance).readonly().default([]),
 });
 
 const RecordedEvent = z.object({

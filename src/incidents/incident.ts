@@ -40,7 +40,20 @@ export type Incident = {
 /** `to` is undefined while it lasts. */
 export type Period = { readonly from: Timestamp; readonly to?: Timestamp | undefined };
 
-export type ConditionPeriod = Period & { readonly condition: Condition };
+export type ConditionPeriod = Period & {
+  readonly condition: Condition;
+  /** The cluster was Down only while a leader in maintenance handed over. */
+  readonly isHandOver?: boolean | undefined;
+};
+
+/** A time in which a run took nodes down on purpose, and nothing went wrong. `title` is that of its runbook. */
+export type MaintenancePeriod = {
+  readonly from: Timestamp;
+  readonly to: Timestamp;
+  readonly run: string;
+  readonly title: string;
+  readonly nodes: readonly string[];
+};
 
 export type ProblemPeriod = Period & {
   readonly name: string;
@@ -131,4 +144,6 @@ export type Incidents = {
   readonly get: (id: string, audience: Audience) => Promise<IncidentDetails | undefined>;
   /** The recorded conditions since that time, without a gap. */
   readonly conditions: (cluster: string, since: Timestamp) => Promise<readonly ConditionPeriod[]>;
+  /** Oldest first. */
+  readonly maintenance: (cluster: string) => Promise<readonly MaintenancePeriod[]>;
 };

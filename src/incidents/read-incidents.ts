@@ -54,6 +54,7 @@ export function createIncidents(options: IncidentsOptions): Incidents {
       return found && (await withDetails(options, found, forAudience(audience)));
     },
     conditions: async (cluster, since) => conditionsDuring(await reader.conditions(cluster), { from: since }),
+    maintenance: async (cluster) => await reader.maintenance(cluster),
   };
 }
 

@@ -39,6 +39,7 @@ export const ACTIONS = {
   join: "sealwatch.run.join",
   startAnother: "sealwatch.run.start-another",
   getHelp: "sealwatch.run.get-help",
+  extend: "sealwatch.run.extend",
   takeOver: "sealwatch.run.take-over",
   /** Confirms a hand-over after a warning. The value ends with the member's id. */
   handOver: "sealwatch.run.hand-over",

@@ -3,6 +3,9 @@ export const PROCEDURES = ["online", "outage", "reopening", "rollback", "rolling
 
 export type Procedure = (typeof PROCEDURES)[number];
 
+/** A node that one of these procedures takes down is in maintenance. The others belong to an emergency, or stop no node. */
+export const PLANNED_PROCEDURES: ReadonlySet<Procedure> = new Set(["outage", "rollback", "rolling", "upgrade"]);
+
 /** The actions that seal a node or a cluster on purpose. */
 export const SEALING_ACTIONS: ReadonlySet<string> = new Set([
   "vault.seal-cluster",

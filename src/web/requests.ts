@@ -42,6 +42,7 @@ const RunRequestBody = z.discriminatedUnion("type", [
   z.object({ type: z.literal("abort"), reason: Reason }),
   z.object({ type: z.literal("note"), text: Text }),
   z.object({ type: z.literal("join") }),
+  z.object({ type: z.literal("extend") }),
   z.object({
     type: z.literal("call-help"),
     to: z

@@ -21,7 +21,6 @@ const during = (operation: object, sketch: Sketch): Sketch => ({
   ...sketch,
   facts: { ...sketch.facts, operations: { seals: [], lifted: [], readAt: NOW, ...operation } },
 });
-const upgrading = (sketch: Sketch): Sketch => during({ upgrade: RUN }, sketch);
 
 describe("the watch", () => {
   it.each([
@@ -75,29 +74,10 @@ describe("the watch", () => {
         [ONE_SEALED, 10],
       ],
     ],
-    [
-      "an upgrade",
-      [
-        [upgrading(STOPPED), 300],
-        [upgrading(ONE_SEALED), 600],
-        [upgrading(ELECTION), 15],
-      ],
-    ],
-    ["an upgrade of a single server", [[upgrading({ only: [], nodes: { "vault-0": { state: "sealed" } } }), 300]]],
-    ["a rollback", [[during({ upgrade: RUN, seals: [{ ...RUN, until: NOW }] }, CUT_OFF), 300]]],
   ])("raises nothing for %s", async (_name, phases) => {
     const { see, alerts } = watchFixture();
     for (const phase of phases) await see(...phase);
     expect(await alerts()).toEqual([]);
-  });
-
-  it.each([
-    ["an outage", ALL_SEALED, 25, "firing VaultClusterSealed prod"],
-    ["a node that was forgotten", ONE_SEALED, 1805, SEALED],
-  ])("does not let an upgrade hide %s", async (_name, sketch, seconds, alert) => {
-    const { see, alerts } = watchFixture();
-    await see(upgrading(sketch), seconds);
-    expect(await alerts()).toContain(alert);
   });
 
   it("offers only the runbook that reopens a cluster which was sealed on purpose", async () => {

@@ -52,6 +52,7 @@ const ANSWERS: Readonly<Record<string, string>> = {
   skip: "skip skip --reason no",
   "mark-done": "mark-done mark-done --reason no",
   abort: "abort abort --reason no",
+  extend: "extend note",
   join: "join note",
   "call-help": "call-help note",
   "take-over": "take-over take-over",

@@ -1,6 +1,7 @@
 import type { Dated, Reading } from "../../src/diagnosis/facts/fact.ts";
 import { NO_DELIVERY } from "../../src/features/secret-delivery/fact.ts";
 import { FACTS, type FactName, type Facts } from "../../src/diagnosis/facts/index.ts";
+import { updateMaintenance, type MaintenanceRequest } from "../../src/diagnosis/facts/maintenance.ts";
 import type { Member } from "../../src/diagnosis/facts/members.ts";
 import { updateLeaderless, updateProgress } from "../../src/diagnosis/facts/progress.ts";
 import { updateShares } from "../../src/diagnosis/facts/seal.ts";
@@ -59,7 +60,15 @@ export type Sketch = {
   /** Default: the number of nodes in the sketch. */
   readonly expectedNodes?: number;
   readonly formerId?: string;
+  /** The nodes that runs have taken down on purpose. */
+  readonly downtimes?: readonly MaintenanceRequest[];
 };
+
+/** The run `R1` takes a node down for half an hour from `NOW`, with overrides. */
+export function downtimeOf(node: string, differs: Partial<MaintenanceRequest> = {}): MaintenanceRequest {
+  const times = { since: NOW, requestedAt: NOW, until: NOW + 30 * 60_000 };
+  return { run: "R1", title: "Upgrade", procedure: "upgrade", nodes: [node], ...times, ...differs };
+}
 
 /** Builds the cluster state on which problems are evaluated. */
 export function buildClusterState({
@@ -85,6 +94,14 @@ export function buildClusterState({
     shares: updateShares(observation, last.shares),
     failover: { addresses: [], clearedAt: at },
     standbyReads: { faults: [], readAt: at, roles: "" },
+    ...(sketch.downtimes && {
+      operations: {
+        seals: [],
+        lifted: [],
+        readAt: at,
+        maintenance: updateMaintenance(observation, sketch.downtimes, last.operations?.value.maintenance),
+      },
+    }),
     ...facts,
   };
   const readings = Object.keys(FACTS).map((name): [string, Reading<unknown>] => [

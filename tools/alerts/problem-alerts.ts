@@ -22,12 +22,12 @@ const MIN_FOR_MS = 30_000;
 const HELD = "problem:sealwatch_problem:held";
 
 const HELD_RULE = `      - record: ${HELD}
-        # The problems that the diagnosis finds. A problem whose alert fires is held while no replica can evaluate it, so
-        # that "unknown" does not resolve the alert. A page is held for an hour at most: by then VaultProblemUnconfirmed
-        # has made a ticket of it.
+        # The problems that the diagnosis finds, except those of a node in maintenance. A problem whose alert fires is
+        # held while no replica can evaluate it, so that "unknown" does not resolve the alert. A page is held for an hour
+        # at most: by then VaultProblemUnconfirmed has made a ticket of it.
         expr: |
           max by (vault_cluster, vault_node, mount, problem, severity, alertname) (
-            sealwatch_problem
+            sealwatch_problem{maintenance=""}
             or (
               ${HELD} and on (vault_cluster, vault_node, mount, alertname) ALERTS{alertstate="firing"}
               or ${HELD} and on (vault_cluster, vault_node, alertname) ALERTS{alertstate="firing", mount=""}

@@ -26,6 +26,7 @@ const GROUPS: Readonly<Record<string, readonly (readonly [names: string, summary
   ],
   "Working together": [
     ["join, call-help", "Catch up on a run, or call colleagues to it."],
+    ["extend", "Give a node in maintenance more time before it pages."],
     ["take-over, hand-over", "Change who is in charge of a run."],
     ["note, attach", "Add a note or a file to a run's timeline."],
     ["locks, break-lock", "Show which run locks a cluster, or release the lock."],

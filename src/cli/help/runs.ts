@@ -120,6 +120,12 @@ export const RUN_HELP: HelpTexts = {
       skip those checks, wait five seconds and abort the run again.`,
     arguments: RUN_ARGUMENT,
   },
+  extend: {
+    description: `Keeps the node that a run has taken down on purpose in maintenance for one hour from now. Use it when
+      the work on that node takes longer than the run's time limit. The node's own alerts do not page meanwhile. Any
+      other failure pages as usual.`,
+    arguments: RUN_ARGUMENT,
+  },
   join: {
     description: `Adds you to a colleague's run, and prints a summary: the cluster's state, the cause, what was done,
       and what comes next. Joining does not put you in charge, so it does not stop you from approving the run's

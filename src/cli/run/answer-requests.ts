@@ -29,6 +29,7 @@ export const answerRequests: Readonly<Record<AnswerCommand["name"], MakeRequest>
   skip: (run, by, { reason }) => ({ type: "skip", runId: run.id, step: stepOf(run), by, reason }),
   "mark-done": (run, by, { reason }) => ({ type: "mark-done", runId: run.id, step: stepOf(run), by, reason }),
   abort: (run, by, { reason }) => ({ type: "abort", runId: run.id, by, reason }),
+  extend: (run, by) => ({ type: "extend", runId: run.id, by }),
   join: (run, by) => ({ type: "join", runId: run.id, by }),
   "take-over": (run, by) => ({ type: "assign", runId: run.id, by, to: { id: by.id, name: by.name } }),
 };

@@ -31,6 +31,7 @@ const TAKES = {
   skip: "reason",
   "mark-done": "reason",
   abort: "reason",
+  extend: "nothing",
   join: "nothing",
   "take-over": "nothing",
 } as const;

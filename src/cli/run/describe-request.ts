@@ -1,4 +1,6 @@
+import { formatDuration } from "../../lib/duration.ts";
 import { exhaustive } from "../../lib/exhaustive.ts";
+import { EXTENSION_MS } from "../../runs/engine/maintenance.ts";
 import type { LoadedRun, RunRequest } from "../../runs/runner/ports.ts";
 
 type Run = LoadedRun["run"];
@@ -37,6 +39,8 @@ function describeAction(request: RunRequest, run: Run): string {
       return `aborted ${run.id}`;
     case "assign":
       return request.to.id === request.by.id ? `took charge of ${run.id}` : `handed ${run.id} to ${request.to.name}`;
+    case "extend":
+      return `extended the maintenance of ${run.id} to ${formatDuration(EXTENSION_MS)} from now`;
     case "join":
       return `joined ${run.id}`;
     case "call-help":

@@ -1,4 +1,4 @@
-import { systemTimers } from "../../app/system.ts";
+import { systemClock, systemTimers } from "../../app/system.ts";
 import type { Actor } from "../../people/access/person.ts";
 import type { SearchableRunbook } from "../../runbook/request/search.ts";
 import { stepTarget } from "../../runs/engine/prompt.ts";
@@ -102,7 +102,13 @@ async function print(
     printed.runbooks.set(id, runbook && { runbook });
   }
   const findRunbook = (id: string) => printed.runbooks.get(id);
-  const rendered = renderRun(run, printed.keys, io.styled, { details, blocker, findRunbook, next });
+  const rendered = renderRun(run, printed.keys, io.styled, {
+    details,
+    blocker,
+    findRunbook,
+    next,
+    now: systemClock.now(),
+  });
   const stateKeys = rendered.filter(({ isState }) => isState).map(({ key }) => key);
   // Forget the lines of an earlier state, so that they are printed again if the run returns to that state.
   if (stateKeys.length > 0) {

@@ -1,5 +1,6 @@
 import type { NextAction } from "../../diagnosis/advice/next-action.ts";
 import { formatDuration } from "../../lib/duration.ts";
+import { formatMinute } from "../../lib/iso-time.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { cleanText, formatUntrusted, formatLine } from "../../runbook/formatting.ts";
@@ -16,6 +17,7 @@ import { choiceCommand, viewGate, viewRun, type GateView } from "../../runs/engi
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { Blocker } from "../../runs/screen/blocker.ts";
 import { adviceOf, progressText } from "../../runs/screen/failure.ts";
+import { EXTEND_LABEL, maintenanceNotice } from "../../runs/screen/maintenance.ts";
 import { phasesOf } from "../../runs/screen/phases.ts";
 import { isDetailNote, isRemark, passedChecks, toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
 import { helpOf, approvalRequestOf } from "../../runs/screen/request.ts";
@@ -40,7 +42,7 @@ const MARKS: Readonly<Record<Tone, string>> = {
 const SHORT_HASH = 12;
 
 /** With `details`, every step is printed, and the help for the current one. */
-type RenderOptions = Pick<ScreenContext, "blocker" | "findRunbook"> & {
+type RenderOptions = Partial<Pick<ScreenContext, "blocker" | "findRunbook" | "now">> & {
   readonly details?: boolean | undefined;
   /** The cluster's next action after the run has ended. */
   readonly next?: NextAction | undefined;
@@ -60,7 +62,7 @@ export function renderRun(
   run: OpenRun | FinishedRun,
   printed: ReadonlySet<string> = new Set(),
   styled = false,
-  { details = false, blocker, findRunbook, next }: RenderOptions = {},
+  { details = false, blocker, findRunbook, next, now = run.startedAt }: RenderOptions = {},
 ): readonly RenderedLine[] {
   const render: RenderText = (text, step, indent = "") =>
     renderTerminalText(formatRunText(run, text, step), { indent, styled });
@@ -90,10 +92,12 @@ export function renderRun(
     ...run.gates.flatMap((record) => renderGate(record, run, render)),
     ...notesBefore(),
     ...run.evidence.map((evidence, index) => ({ key: `evidence:${index}`, lines: [evidenceText(evidence)] })),
-    ...[...renderRunStatus(run, render), ...adviceLines(run, styled)].map((line): RenderedLine => ({
-      ...line,
-      isState: true,
-    })),
+    ...[...maintenanceLines(run, now), ...renderRunStatus(run, render), ...adviceLines(run, styled)].map(
+      (line): RenderedLine => ({
+        ...line,
+        isState: true,
+      }),
+    ),
     ...(details ? failureLines(run, render) : []),
     ...offerLines(run, findRunbook, next),
     ...(details && run.status === "open" && run.phase.name !== "checking" ? helpLines(run, styled) : []),
@@ -144,6 +148,14 @@ function phaseLines(run: AnyRun): readonly RunLine[] {
       ],
     },
   ];
+}
+
+function maintenanceLines(run: AnyRun, now: number): readonly RunLine[] {
+  const notice = maintenanceNotice(run, now);
+  if (notice === undefined) return [];
+  const text = cleanText(`${notice.before} ${formatMinute(notice.until)} UTC. ${notice.after}`);
+  const lines = [`  ${text}`, `    ${EXTEND_LABEL}: sealwatch extend ${shellWord(run.id)}`];
+  return [{ key: `maintenance:${text}`, lines }];
 }
 
 function adviceLines(run: AnyRun, styled: boolean): readonly RunLine[] {

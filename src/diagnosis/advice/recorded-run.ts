@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
 import { PROCEDURES, type Procedure } from "../../vocabulary/procedure.ts";
+import type { MaintenanceRequest } from "../facts/maintenance.ts";
 
 /** The record of a run's effects on a cluster. Dry runs have no such record; drills do, because their calls are real. */
 export type RecordedRun = {
@@ -13,6 +14,8 @@ export type RecordedRun = {
   readonly procedures: readonly { readonly procedure: Procedure; readonly at: Timestamp }[];
   /** Set while the run is open and in charge of the cluster. */
   readonly charge?: RecordedCharge | undefined;
+  /** Set while the run is open, and has taken a node down on purpose. */
+  readonly maintenance?: MaintenanceRequest | undefined;
   /** The input `version` of the run, or of a runbook that the run includes. */
   readonly version?: string | undefined;
   /** A node with that version has been active, or every standby runs that version. */

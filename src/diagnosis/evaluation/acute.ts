@@ -1,11 +1,10 @@
 import { isAuditEventAlert } from "../../vocabulary/audit-events.ts";
 import { RECOVERY_RUNBOOKS } from "../../vocabulary/recovery-runbook.ts";
 import type { Evaluation, FoundProblem } from "./evaluation.ts";
-import { isNodeUnsealed } from "../facts/operations.ts";
 import { isAlertOfProblem, type FiringAlertSummary } from "./firing.ts";
 import { ALERTS_OF_A_SEAL } from "./intentional-seal.ts";
 import { PROBLEMS } from "../problems/index.ts";
-import { isPartOfUpgrade } from "./urgency.ts";
+import { isPlanned } from "./maintenance.ts";
 
 /*
  * A problem is acute if clients notice it or the cluster has lost redundancy. Only an acute problem opens an incident.
@@ -25,17 +24,10 @@ export function isAcuteRunbook(runbook: string | undefined): boolean {
   return ACUTE_RUNBOOKS.has(runbook);
 }
 
-/** The problems of the one node that an upgrade has taken down are not acute. */
 export function isAcuteProblem(found: FoundProblem, evaluation: Evaluation): boolean {
-  const { severity, runbook, node, traits = {} } = found;
-  if (traits.impact === "advisory" || traits.impact === "maintenance") return false;
-  const isOfStoppedNode = evaluation.nodes.some((view) => view.name === node && !isNodeUnsealed(view));
-  const isAcute =
-    severity === "critical" || isAcuteRunbook(runbook) || (traits.recovery ?? traits.clientRank) !== undefined;
-  return (
-    isAcute &&
-    !isPartOfUpgrade(isOfStoppedNode ? { ...found, traits: { expectedDuring: "upgrade" } } : found, evaluation)
-  );
+  const { severity, runbook, traits = {} } = found;
+  if (traits.impact === "advisory" || traits.impact === "maintenance" || isPlanned(found, evaluation)) return false;
+  return severity === "critical" || isAcuteRunbook(runbook) || (traits.recovery ?? traits.clientRank) !== undefined;
 }
 
 /** An alert on a security event is not acute: it says that something was done, not that something is broken. */

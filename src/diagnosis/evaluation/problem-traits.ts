@@ -45,11 +45,8 @@ export type ProblemTraits = {
    * and ends once the cluster can tolerate a failure again. `when-settled` waits for `settlesMs`.
    */
   readonly urgency?: "by-nodes" | "when-settled";
-  /**
-   * `upgrade`: sealwatch raises no alert of its own for the problem during an upgrade. `rebuild`: the problem does not
-   * forbid unsealing during a rebuild.
-   */
-  readonly expectedDuring?: "upgrade" | "rebuild";
+  /** The problem does not forbid unsealing during a rebuild. */
+  readonly expectedDuring?: "rebuild";
   /**
    * The fix is other teams' work, and may take weeks. The problem is listed last, and only a run that was started for
    * its alert waits for the fix.

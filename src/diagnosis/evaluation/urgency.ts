@@ -3,7 +3,7 @@ import { FACTS } from "../facts/index.ts";
 import { isNodeUnsealed } from "../facts/operations.ts";
 import type { FoundProblem, Evaluation } from "./evaluate.ts";
 import { hasConfirmedLeader, leaderOf, viewOf } from "../observation/leader-status.ts";
-import { SEALED_ON_PURPOSE } from "./intentional-seal.ts";
+import { isPlanned } from "./maintenance.ts";
 import { PROBLEMS } from "../problems/index.ts";
 
 /** How often to poll, so that a fault is confirmed within 25 s. */
@@ -23,9 +23,6 @@ const CONFIRMED_UNCACHED_MS = 8000;
 
 /** Autopilot calls a stopped node unhealthy within this time. */
 const AUTOPILOT_MS = 30_000;
-
-/** A forgotten upgrade must not hide a node for ever. */
-const UPGRADE_MS = 30 * 60_000;
 
 /**
  * The problems that only an audited read reveals. Problems with their own `urgency` are left out: the quorum, for
@@ -90,7 +87,7 @@ export function urgentProblems(evaluation: Evaluation, onsets: Onsets): readonly
     .filter(deservesCard)
     .map((found) => ({ ...found, since: Math.min(found.since, onsetOf(found, onsets) ?? Infinity) }))
     .filter((found) => found.isSettled || isConfirmed(found, onsets, evaluation.at))
-    .filter((found) => !isPartOfUpgrade(found, evaluation));
+    .filter((found) => !isPlanned(found, evaluation));
 }
 
 function isConfirmed({ name, since, traits }: FoundProblem, { roles }: Onsets, at: Timestamp): boolean {
@@ -104,20 +101,6 @@ function onsetOf({ name, traits }: FoundProblem, { outage, unavailable }: Onsets
   if (OUTAGES.has(name)) return outage;
   // The quorum has been at risk since the latest node failure.
   return traits?.urgency === "by-nodes" && unavailable.size > 0 ? Math.max(...unavailable.values()) : undefined;
-}
-
-/**
- * Whether a running upgrade explains the problem. An upgrade takes one node down at a time, which causes an outage only
- * in a cluster without failure tolerance. Rolling an upgrade back stops all nodes.
- */
-export function isPartOfUpgrade(
-  { name, since, traits }: FoundProblem,
-  { at, operations, nodes, topology }: Evaluation,
-): boolean {
-  if (operations?.upgrade === undefined || at - since >= UPGRADE_MS) return false;
-  if (name === SEALED_ON_PURPOSE) return operations.seals.every(({ run }) => run === operations.upgrade?.run);
-  if (nodes.filter((view) => !isNodeUnsealed(view)).length > 1) return false;
-  return traits?.expectedDuring === "upgrade" || (OUTAGES.has(name) && topology.voters === topology.needed);
 }
 
 /** True only if this poll shows that a problem has ended. A sealed node that stops responding has not recovered. */

@@ -7,6 +7,7 @@ import { viewOf } from "../observation/leader-status.ts";
 import type { NodeView } from "../observation/observation.ts";
 import { RunInCharge, type RecordedRun } from "../advice/recorded-run.ts";
 import { CutRotation, updateCutRotation } from "./cut-rotation.ts";
+import { MaintenanceState, updateMaintenance } from "./maintenance.ts";
 import { SealCoverage, updateCoverage } from "./seal-coverage.ts";
 
 const Operation = z.object({ run: z.string(), by: z.string(), at: z.number() });
@@ -47,6 +48,7 @@ export const Operations = z.object({
   }).optional(),
   cutRotation: CutRotation.optional(),
   inCharge: RunInCharge.optional(),
+  maintenance: MaintenanceState.optional(),
   /** The newest recovery that a run has led. It is `over` once a node was active after the run's end. */
   recovery: z.object({ run: z.string(), session: z.string(), status: z.enum(["open", "ended", "over"]) }).optional(),
   /** Runs that had ended by this time are accounted for. */
@@ -78,7 +80,8 @@ export const operations = defineFact<Operations>({
       const seals = last.seals.filter((seal) => !endedSeals.includes(seal));
       const lifted = [...last.lifted, ...endedSeals.map(idOf)];
       const sealCoverage = last.sealCoverage && updateCoverage(observation, last.sealCoverage.sightings);
-      return { ...last, seals, lifted, sealCoverage, unread: toFailure(error).message };
+      const maintenance = updateMaintenance(observation, undefined, last.maintenance);
+      return { ...last, seals, lifted, sealCoverage, maintenance, unread: toFailure(error).message };
     }
   },
 });
@@ -108,6 +111,7 @@ function updateOperations(
   const lifted = recorded.map(idOf).filter((id) => seals.every((seal) => idOf(seal) !== id));
   const upgrading = open.find((run) => hasEntered(run, "upgrade") || hasEntered(run, "rollback"));
   const upgrade = operationOf(upgrading);
+  const requests = open.flatMap(({ maintenance }) => maintenance ?? []);
   return {
     seals,
     lifted,
@@ -120,6 +124,7 @@ function updateOperations(
     },
     cutRotation: updateCutRotation(observation, runs, last.cutRotation),
     inCharge: runInCharge(open, seals),
+    maintenance: updateMaintenance(observation, requests, last.maintenance),
     recovery: updateRecovery(observation, runs, last.recovery),
     readAt: observation.at,
   };

@@ -8,7 +8,7 @@ import { topologyOf } from "../observation/topology.ts";
 export const quorumAtRisk = defineProblem({
   name: "quorum-at-risk",
   severity: "critical",
-  traits: { doctorRule: "members", protectsQuorum: true, urgency: "by-nodes", expectedDuring: "upgrade" },
+  traits: { doctorRule: "members", protectsQuorum: true, urgency: "by-nodes" },
   says: "{cluster} is up, but one more failure takes it down.",
   helps: [
     "Stop every planned restart and upgrade of it.",

@@ -6,7 +6,7 @@ import { defineProblem } from "../evaluation/problem.ts";
 export const sealedNode = defineProblem({
   name: "sealed-node",
   severity: "critical",
-  traits: { doctorRule: "sealed", failsDoctor: true, expectedDuring: "upgrade" },
+  traits: { doctorRule: "sealed", failsDoctor: true },
   says: "{node} of {cluster} is sealed: it serves no request and cannot take over.",
   helps: [
     "Start the runbook before you restart anything.",

@@ -1,7 +1,9 @@
 import { createDiagnosis, DIAGNOSIS_NATIVE, DIAGNOSIS_POLICY, type Diagnosis } from "../../diagnosis/diagnosis.ts";
+import type { Evaluation } from "../../diagnosis/evaluation/evaluation.ts";
 import { FACTS } from "../../diagnosis/facts/index.ts";
 import type { Operation, Operations } from "../../diagnosis/facts/operations.ts";
 import { sealsInForce } from "../../diagnosis/evaluation/intentional-seal.ts";
+import { isOfMaintenance, maintenanceOf } from "../../diagnosis/evaluation/maintenance.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { FEATURES } from "../../features/index.ts";
 import { AUDIT_LOG_FAMILIES, auditLogFamilies } from "../audit-log-families.ts";
@@ -13,8 +15,8 @@ import { PROCESS_FAMILIES, processFamilies } from "../process-families.ts";
 
 const problem = gauge(
   "sealwatch_problem",
-  "1 for each problem that the cluster has now; one that is only the consequence of another is left out. vault_node is empty when it is the whole cluster's, and only a mount's problem has mount. alertname names the problem's alert, if it has one. docs/reference/problems.md says what each is.",
-  ["problem", "vault_node", "severity", "mount", "alertname"],
+  "1 for each problem that the cluster has now; one that is only the consequence of another is left out. vault_node is empty when it is the whole cluster's, and only a mount's problem has mount. alertname names the problem's alert, if it has one. maintenance is true if the problem only says that a node in maintenance is down. docs/reference/problems.md says what each is.",
+  ["problem", "vault_node", "severity", "mount", "alertname", "maintenance"],
 );
 const evaluated = gauge(
   "sealwatch_problem_judged",
@@ -26,6 +28,12 @@ const operation = gauge(
   "sealwatch_operation_start_timestamp_seconds",
   "Unix time when a run sealed the cluster or vault_node on purpose (seal), began to reopen it (reopen) or began an upgrade (upgrade). No sample once that is over.",
   ["operation", "vault_node", "run"],
+);
+
+const maintenanceEnd = gauge(
+  "sealwatch_maintenance_end_timestamp_seconds",
+  "Unix time when the maintenance of vault_node expires. There is a sample only while a run has taken the node down on purpose and nothing else has failed. The node's own alerts do not fire meanwhile.",
+  ["vault_node", "run"],
 );
 
 const OF_FEATURES = FEATURES.flatMap(({ diagnosisMetrics }) => diagnosisMetrics ?? []);
@@ -49,6 +57,7 @@ export function createProblemsCollector(
       problem,
       evaluated,
       operation,
+      maintenanceEnd,
       namespaceSealed,
       ...OUTCOME_FAMILIES,
       ...PROCESS_FAMILIES,
@@ -61,23 +70,9 @@ export function createProblemsCollector(
     graceMs: 100,
     async collect(context) {
       const evaluation = await diagnosis.poll(context);
-      // An intentional outage still alerts, and the alert rules find it by these problems.
-      const problems = [...evaluation.problems, ...evaluation.consequences.filter(({ isIntended }) => isIntended)];
       const unknown = [...evaluation.unknown, ...(evaluation.unchecked ?? [])];
       return [
-        withSamples(
-          problem,
-          problems.map(({ name, node, mount, severity, alert }) => ({
-            labels: {
-              problem: name,
-              vault_node: node ?? "",
-              severity,
-              ...(mount && { mount }),
-              ...(alert && { alertname: alert }),
-            },
-            value: 1,
-          })),
-        ),
+        withSamples(problem, problemSamples(evaluation)),
         withSamples(
           evaluated,
           PROBLEMS.map(({ name }) => ({
@@ -86,6 +81,7 @@ export function createProblemsCollector(
           })),
         ),
         withSamples(operation, operationSamples(evaluation.operations)),
+        withSamples(maintenanceEnd, maintenanceSamples(evaluation)),
         namespaceFamily(evaluation.namespaces),
         ...outcomeFamilies(evaluation.outcomes),
         ...processFamilies(evaluation.processes),
@@ -95,6 +91,32 @@ export function createProblemsCollector(
       ];
     },
   };
+}
+
+function problemSamples(evaluation: Evaluation): readonly Sample[] {
+  // An intentional outage still alerts, and the alert rules find it by these problems.
+  const problems = [...evaluation.problems, ...evaluation.consequences.filter(({ isIntended }) => isIntended)];
+  return problems.map((found) => {
+    const { name, node, mount, severity, alert } = found;
+    return {
+      labels: {
+        problem: name,
+        vault_node: node ?? "",
+        severity,
+        ...(mount && { mount }),
+        ...(alert && { alertname: alert }),
+        ...(isOfMaintenance(found, evaluation) && { maintenance: "true" }),
+      },
+      value: 1,
+    };
+  });
+}
+
+function maintenanceSamples(evaluation: Evaluation): readonly Sample[] {
+  const maintenance = maintenanceOf(evaluation);
+  if (maintenance === undefined) return [];
+  const { nodes, run, until } = maintenance;
+  return nodes.map((node) => ({ labels: { vault_node: node, run }, value: Math.floor(until / 1000) }));
 }
 
 /** People's names are left out, because `/metrics` may be open to readers who may not see runs. */

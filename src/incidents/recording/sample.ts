@@ -1,6 +1,8 @@
 import { isAcuteProblem, mayBeCausedByError } from "../../diagnosis/evaluation/acute.ts";
 import type { Condition } from "../../diagnosis/evaluation/condition.ts";
 import type { Evaluation, FoundProblem } from "../../diagnosis/evaluation/evaluation.ts";
+import { isHandingOver, isPlanned, maintenanceOf } from "../../diagnosis/evaluation/maintenance.ts";
+import type { Maintenance } from "../../diagnosis/facts/maintenance.ts";
 import { hasConfirmedLeader } from "../../diagnosis/observation/leader-status.ts";
 import { formatQuote, type LogQuote, type Relevance } from "../../diagnosis/logs/log-quote.ts";
 import type { NodeView } from "../../diagnosis/observation/observation.ts";
@@ -17,6 +19,9 @@ import type { NodePeriod } from "../incident.ts";
 export type Sample = {
   readonly at: Timestamp;
   readonly condition: Condition;
+  /** The cluster is Down only because a leader in maintenance hands over. */
+  readonly isHandOver?: boolean;
+  readonly maintenance?: Maintenance | undefined;
   readonly problems: readonly RecordedProblem[];
   /** The problems that could not be ruled out. */
   readonly unknown: readonly string[];
@@ -41,6 +46,11 @@ export function toSample(evaluation: Evaluation): Sample {
   return {
     at,
     condition: view.condition,
+    isHandOver:
+      view.condition === "Down" &&
+      isHandingOver(evaluation) &&
+      problems.every((found) => found.traits?.impact !== "outage" || isPlanned(found, evaluation)),
+    maintenance: maintenanceOf(evaluation),
     // While the cluster is Down, a consequence of the outage is recorded only if it concerns one node.
     problems: [...problems, ...consequences.filter(({ node }) => node !== undefined || view.condition !== "Down")]
       .filter(({ traits }) => traits?.impact !== "advisory")
@@ -57,6 +67,8 @@ export function toSample(evaluation: Evaluation): Sample {
 function toProblem(found: FoundProblem, evaluation: Evaluation): RecordedProblem {
   const { name, node, mount, runbook, since, severity, isSettled, traits } = found;
   const isPlain = severity === "critical" || evaluation.nodes.some((each) => each.name === node && !each.status);
+  const hasLasted =
+    isSettled || (isPlain && traits?.urgency !== "when-settled" && evaluation.at - since >= CONFIRMED_MS);
   return {
     from: since,
     name,
@@ -67,7 +79,7 @@ function toProblem(found: FoundProblem, evaluation: Evaluation): RecordedProblem
     says: (found.isConfirmed ? found : (found.general ?? found)).says,
     isAcute: isAcuteProblem(found, evaluation),
     isCritical: severity === "critical",
-    isConfirmed: isSettled || (isPlain && traits?.urgency !== "when-settled" && evaluation.at - since >= CONFIRMED_MS),
+    isConfirmed: hasLasted && !isPlanned(found, evaluation),
   };
 }
 

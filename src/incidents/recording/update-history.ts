@@ -26,9 +26,32 @@ export function updateHistory(history: History, sample: Sample): History {
   return {
     ...history,
     seenAt: sample.at,
-    conditions: updateConditions(history, sample),
+    conditions: withHandOver(updateConditions(history, sample), sample),
     problems: updateProblems(history, sample),
+    maintenance: updateMaintenance(history, sample),
   };
+}
+
+/** The last poll of an outage decides, so a hand-over that lasts too long is an outage from its beginning. */
+function withHandOver(
+  conditions: readonly ConditionPeriod[],
+  { isHandOver = false }: Sample,
+): readonly ConditionPeriod[] {
+  const last = conditions.at(-1);
+  if (last === undefined || (last.isHandOver ?? false) === isHandOver) return conditions;
+  return [...conditions.slice(0, -1), { ...last, isHandOver }];
+}
+
+/** A run's turns are one period, unless something went wrong in between. */
+function updateMaintenance(
+  { maintenance: periods, seenAt }: History,
+  { at, maintenance }: Sample,
+): History["maintenance"] {
+  const last = periods.at(-1);
+  if (maintenance === undefined) return periods;
+  const { run, title, nodes } = maintenance;
+  if (last?.run !== run || last.to !== seenAt) return [...periods, { from: at, to: at, run, title, nodes }];
+  return [...periods.slice(0, -1), { ...last, to: at, nodes: [...new Set([...last.nodes, ...nodes])] }];
 }
 
 function updateConditions(
@@ -96,11 +119,15 @@ function betterCause(
 }
 
 /** Drops what ended before `before`, and the oldest entries of a list that exceeds its limit. */
-export function pruneHistory({ conditions, problems, alerts, seenAt }: History, before: Timestamp): History {
+export function pruneHistory(
+  { conditions, problems, alerts, maintenance, seenAt }: History,
+  before: Timestamp,
+): History {
   return {
     conditions: conditions.filter((each) => endOf(each) >= before).slice(-MAX_CONDITIONS),
     problems: pruneSigns(problems, before, ({ isAcute, isConfirmed }) => isAcute && isConfirmed),
     alerts: pruneSigns(alerts, before, ({ isAcute }) => isAcute),
+    maintenance: maintenance.filter(({ to }) => to >= before).slice(-MAX_SIGNS),
     seenAt,
   };
 }

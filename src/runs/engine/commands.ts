@@ -64,6 +64,8 @@ export type PersonCommand = { readonly by: Actor } & (
       readonly unlessTooFewApprovers?: boolean;
     }
   | { readonly type: "join" }
+  /** Gives the node in maintenance more time before its alerts page. */
+  | { readonly type: "extend" }
   /** With `escalates`, the call for help also goes to `slack.escalateTo`. */
   | {
       readonly type: "call-help";

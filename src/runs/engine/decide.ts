@@ -6,6 +6,7 @@ import { assign } from "./decide-assign.ts";
 import { interrupted, recordPerformed, recordProbe, recordProgress } from "./decide-attempt.ts";
 import { changeAnswer } from "./decide-change-answer.ts";
 import { recordCheck, recordPoll, timeOut } from "./decide-check.ts";
+import { extendMaintenance } from "./decide-extend.ts";
 import { recordFallback } from "./decide-fallback.ts";
 import { expireGate, recordPreconditions } from "./decide-gate.ts";
 import { noteAlert, reopen } from "./decide-hold.ts";
@@ -112,6 +113,8 @@ function decideOpen(command: Exclude<RunCommand, { type: "start" }>, run: OpenRu
       return assign(command, run, program);
     case "join":
       return join(command, run);
+    case "extend":
+      return extendMaintenance(command, run);
     case "call-help":
       return callForHelp(command, run);
     case "note":

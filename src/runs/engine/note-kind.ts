@@ -9,6 +9,7 @@ export type NoteKind =
   | "unusable"
   | "log"
   | "joined"
+  | "extended"
   | "assigned"
   | "decision"
   | "help";

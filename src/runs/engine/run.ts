@@ -1,3 +1,4 @@
+import type { PlannedDowntime } from "../../diagnosis/facts/maintenance.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Danger } from "../../vocabulary/danger.ts";
 import type { Failure } from "../../lib/failure.ts";
@@ -338,6 +339,8 @@ type RunBase = WithBriefings & {
   readonly blocks: { readonly [path: string]: Block };
   readonly stops?: readonly StopWatch[];
   readonly fallback?: Fallback | undefined;
+  /** Read it with `maintenanceOfRun`. */
+  readonly maintenance?: PlannedDowntime | undefined;
   /** Whether the run holds the cluster's lock. */
   readonly locked: boolean;
   readonly needsLock?: true;

@@ -4,6 +4,7 @@ import { chargeDeclarationOf } from "../../runbook/in-charge.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { RunEvent } from "../engine/events.ts";
 import { replay } from "../engine/evolve.ts";
+import { maintenanceOfRun } from "../engine/maintenance.ts";
 import type { Run } from "../engine/run.ts";
 import type { ListedRun, RunStore } from "./ports.ts";
 import { recordedChargeOf } from "./recorded-charge.ts";
@@ -58,12 +59,19 @@ function recordOf(
     charge: open !== undefined && procedures.length > 0 ? recordedChargeOf(events, open) : undefined,
     ...(typeof version === "string" && { version, isVersionRequired: results.some(requiresVersion) }),
     recovery: recoveryOf(events),
+    maintenance: open && maintenanceRequestOf(open),
     ...recordedSealOf(events),
     ...recordedRotationOf(events),
     calls: events.flatMap((event, index) =>
       event.type === "StepAttempted" ? callOf(event, events.slice(index + 1)) : [],
     ),
   };
+}
+
+function maintenanceRequestOf(run: Run): RecordedRun["maintenance"] {
+  if (run.status !== "open") return undefined;
+  const maintenance = maintenanceOfRun(run);
+  return maintenance && { ...maintenance, run: run.id, title: run.runbook.title };
 }
 
 function proceduresOf(

@@ -21,6 +21,7 @@ import { showStatusUpdate } from "./status-update.ts";
 import {
   abortRun,
   confirmManual,
+  extendMaintenance,
   leaveStep,
   markStepDone,
   reopenRun,
@@ -60,6 +61,7 @@ export const BUTTONS: Readonly<Record<string, ButtonHandler>> = {
   [ACTIONS.join]: joinRun,
   [ACTIONS.startAnother]: startAnother,
   [ACTIONS.getHelp]: getHelp,
+  [ACTIONS.extend]: extendMaintenance,
   [ACTIONS.takeOver]: takeOver,
   [ACTIONS.handOver]: handOverAnyway,
   [ACTIONS.breakGlass]: breakGlass,

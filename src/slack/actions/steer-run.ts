@@ -80,6 +80,9 @@ export const reopenRun: ButtonHandler = async (bot, { identify, value }) => {
   return refusalOf(await bot.runs.request({ type: "reopen", runId, ...readTarget(what), by: await identify() }));
 };
 
+export const extendMaintenance: ButtonHandler = async (bot, { identify, value }) =>
+  refusalOf(await bot.runs.request({ type: "extend", runId: readValue(value).runId, by: await identify() }));
+
 export const abortRun = askReason("abort", VIEWS.abort, "Abort the run", "Why are you aborting the run?");
 
 export const submitAbort = submitReason(({ actor, metadata }, reason) => ({

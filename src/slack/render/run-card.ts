@@ -5,6 +5,7 @@ import { trimTrailingSlashes } from "../../lib/slashes.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import type { FinishedRun, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun } from "../../runs/engine/view.ts";
+import { EXTEND_LABEL, maintenanceNotice } from "../../runs/screen/maintenance.ts";
 import type { AnyRun, Tone } from "../../runs/screen/remarks.ts";
 import { screenOf, type Screen } from "../../runs/screen/screen.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
@@ -14,7 +15,7 @@ import { isAwaitingApproval, describeShortage } from "./gate.ts";
 import { MAX } from "./limits.ts";
 import { quoteBlocks } from "./log-quotes.ts";
 import { noteButton } from "./incident.ts";
-import { bold, code, line, link } from "./mrkdwn.ts";
+import { bold, code, line, link, time } from "./mrkdwn.ts";
 import { blockerBlocks, changeButtons, choiceButtons, detailsButton, reopenButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
 import { formatModePrefix, describeRunStatus, pageOf, TONE_SIGNS } from "./run-status.ts";
@@ -33,6 +34,7 @@ export function runCard(run: AnyRun, runContext: RunContext, remarks: readonly B
     ...blockerBlocks(run, runContext),
     ...remarks,
     section(now),
+    ...maintenanceBlocks(run, runContext),
     ...(screen.phases.length === 0 ? [] : [runContext.steps === "plan" ? planOf(screen) : phaseLine(screen)]),
     context(
       screen.checks,
@@ -49,6 +51,16 @@ export function runCard(run: AnyRun, runContext: RunContext, remarks: readonly B
   ];
   const text = `${formatModePrefix(run)}${line(run.runbook.title)} on ${line(run.cluster, 100)}: ${describeRunStatus(run)}`;
   return { text, blocks };
+}
+
+function maintenanceBlocks(run: AnyRun, { now }: RunContext): readonly Block[] {
+  const notice = maintenanceNotice(run, now);
+  if (notice === undefined) return [];
+  const { before, until, after, isExpired } = notice;
+  return [
+    section(`${isExpired ? ":bell:" : ":no_bell:"} ${line(before)} ${time(until, "{time}")}. ${line(after)}`),
+    buttons({ action: ACTIONS.extend, text: EXTEND_LABEL, value: writeValue(run.id, "") }),
+  ];
 }
 
 function incidentLink({ id, dryRun, drill }: AnyRun, { externalUrl }: RunContext): string | undefined {

@@ -6,7 +6,6 @@ import {
   type NodeStatusView,
   type ProblemView,
 } from "../../diagnosis/views/status-view.ts";
-import type { ConditionPeriod } from "../../incidents/incident.ts";
 import { html, type Html } from "../../lib/html.ts";
 import { auditTools } from "./changes-page.ts";
 import {
@@ -18,11 +17,11 @@ import {
   type ClusterPanelData,
 } from "./cluster-panel.ts";
 import { conditionChip } from "./condition.ts";
-import { HISTORY_MS, historyBar, recentHistory } from "./history-bar.ts";
+import { HISTORY_MS, historyBar, recentHistory, type HistoryPeriod } from "./history-bar.ts";
 import { backupAge, measureTiles, vitalValue } from "./measures.ts";
 import { inline, type Reader } from "./text.ts";
 
-export type ListedCluster = ClusterPanelData & { readonly history: readonly ConditionPeriod[] };
+export type ListedCluster = ClusterPanelData & { readonly history: readonly HistoryPeriod[] };
 
 export function clusterLink(cluster: string): Html {
   return html`<a class="name" href="/clusters/${encodeURIComponent(cluster)}">${cluster}</a>`;

@@ -1,4 +1,4 @@
-import type { Incident } from "../../incidents/incident.ts";
+import type { Incident, MaintenancePeriod } from "../../incidents/incident.ts";
 import { html, type Html, type Page } from "../../lib/html.ts";
 import { CONDITION_TONES } from "./condition.ts";
 import { briefDuration, dateTag, logText, type Reader, type StoreReadResult } from "./text.ts";
@@ -40,8 +40,11 @@ export function recentIncidents(
     ${read.ok ? incidentList(read.value.slice(0, MAX_RECENT), reader) : html`<p><b>The incidents cannot be read:</b> ${read.why}</p>`}</section>`;
 }
 
+type ListedMaintenance = MaintenancePeriod & { readonly cluster: string };
+
 type History = {
   readonly incidents: readonly Incident[];
+  readonly maintenance: readonly ListedMaintenance[];
   readonly clusters: readonly string[];
   /** The cluster to filter by; empty for all clusters. */
   readonly cluster: string;
@@ -49,7 +52,7 @@ type History = {
   readonly from: number;
 };
 
-export function incidentsPage({ incidents, clusters, cluster, from }: History, reader: Reader): Page {
+export function incidentsPage({ incidents, maintenance, clusters, cluster, from }: History, reader: Reader): Page {
   const months = Map.groupBy(incidents.slice(from, from + PER_PAGE), ({ startedAt }) =>
     new Date(startedAt).toLocaleDateString("en-GB", { month: "long", year: "numeric", timeZone: "UTC" }),
   );
@@ -61,8 +64,23 @@ export function incidentsPage({ incidents, clusters, cluster, from }: History, r
     ${options.length > 2 && html`<form class="search" action="/incidents"><label><span class="unseen">Cluster</span><select name="cluster">${options}</select></label><button>Filter</button></form>`}
     ${[...months].map(([month, listed]) => html`<section><h2>${month}</h2>${incidentList(listed, reader)}</section>`)}
     ${months.size === 0 && html`<section>${incidentList([], reader)}</section>`}
-    ${incidents.length > from + PER_PAGE && html`<p><a href="/incidents?${older}">Older incidents</a></p>`}`;
+    ${incidents.length > from + PER_PAGE && html`<p><a href="/incidents?${older}">Older incidents</a></p>`}
+    ${from === 0 && maintenanceList(maintenance)}`;
   return { title: "Incidents", body };
+}
+
+function maintenanceList(periods: readonly ListedMaintenance[]): Html | false {
+  const rows = periods
+    .toSorted((left, right) => right.from - left.from)
+    .slice(0, PER_PAGE)
+    .map(
+      ({ run, title, nodes, cluster, from, to }) =>
+        html`<li><a class="name" href="/runs/${encodeURIComponent(run)}">${title}${nodes.length > 0 && `: ${nodes.join(", ")}`}</a>
+          <p class="soft">${cluster} · ${dateTag(from)} · <b class="whole">${briefDuration(to - from)}</b></p></li>`,
+    );
+  return (
+    rows.length > 0 && html`<section id="maintenance"><h2>Maintenance</h2><ul class="rows past">${rows}</ul></section>`
+  );
 }
 
 function incidentList(incidents: readonly Incident[], reader: Reader): Html {

@@ -9,6 +9,7 @@ import { isWarning, type AnyRun } from "../../runs/screen/remarks.ts";
 import { bannersOf, screenOf, type Screen } from "../../runs/screen/screen.ts";
 import { catchUpPanel, type CatchUpContext } from "./catch-up.ts";
 import { chartsPanel, selectCharts } from "./run-charts.ts";
+import { maintenancePanel } from "./run-maintenance.ts";
 import { runTarget } from "./run-list.ts";
 import { nodesPanel } from "./run-nodes.ts";
 import { progressPanel } from "./run-progress.ts";
@@ -44,7 +45,8 @@ export function runPage(loaded: LoadedRun, context: RunPageContext): Page {
       ${runBanners(run)}
       ${shortage !== undefined && shortageBanner(run.id, shortage, context)}
       ${catchUpPanel(run, context)}
-      ${taskPanels(run, screen, context, said)}</div>
+      ${taskPanels(run, screen, context, said)}
+      ${maintenancePanel(run, context)}</div>
     <div class="side">${nodesPanel(run, context)}${progressPanel(run, screen)}</div>
     <div>${teamPanel(run, context)}${chartsPanel("Charts", charts.relevant)}
       <details id="trace" class="choice"><summary id="trace-summary">Details: every step, the timeline and the export</summary>${chartsPanel("Other charts", charts.others)}${tracePanels(loaded, said)}</details></div></div>`;

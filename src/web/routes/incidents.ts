@@ -22,7 +22,14 @@ export function showIncidents(web: Web): RequestHandler {
     if (cluster !== "" && incidents.length === 0 && !clusters.includes(cluster))
       return sendPage(response, notFoundPage({ kind: "cluster", name: cluster, known: clusters }));
     const from = Math.max(0, Number(query["from"]) || 0);
-    sendPage(response, incidentsPage({ incidents, clusters, cluster, from }, readerOf(web, response)));
+    const maintenance = await Array.fromAsync(
+      clusters.filter((name) => name === (cluster || name)),
+      async (name) => ((await web.incidents?.maintenance(name)) ?? []).map((period) => ({ ...period, cluster: name })),
+    );
+    sendPage(
+      response,
+      incidentsPage({ incidents, maintenance: maintenance.flat(), clusters, cluster, from }, readerOf(web, response)),
+    );
   };
 }
 

@@ -1,9 +1,8 @@
 import type { RequestHandler, Response } from "express";
-import type { ConditionPeriod } from "../../incidents/incident.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { sendPage } from "../page.ts";
 import { notFoundPage } from "../pages/error-pages.ts";
-import { HISTORY_MS } from "../pages/history-bar.ts";
+import { HISTORY_MS, withMaintenance, type HistoryPeriod } from "../pages/history-bar.ts";
 import { overviewPage } from "../pages/overview.ts";
 import { redactRun } from "../redact-run.ts";
 import { MAX_RUNS, maySeeLogs, queryText, readClusters, readerOf, readStore, type Web } from "./web.ts";
@@ -57,13 +56,19 @@ async function readHistories(
   web: Web,
   response: Response,
   clusters: readonly VaultCluster[],
-): Promise<readonly (readonly ConditionPeriod[])[]> {
+): Promise<readonly (readonly HistoryPeriod[])[]> {
   const since = web.clock.now() - HISTORY_MS;
   const read = await readStore(
     web,
     response,
     async () =>
-      await Array.fromAsync(clusters, async ({ name }) => (await web.incidents?.conditions(name, since)) ?? []),
+      await Array.fromAsync(clusters, async ({ name }) => {
+        const [conditions = [], maintenance = []] = await Promise.all([
+          web.incidents?.conditions(name, since),
+          web.incidents?.maintenance(name),
+        ]);
+        return withMaintenance(conditions, maintenance);
+      }),
   );
   return read.ok ? read.value : [];
 }

@@ -24,7 +24,7 @@ export const STATUS_STYLE = `
 .nodes{display:flex;flex-wrap:wrap;gap:.4rem;list-style:none;margin:0;padding:0}
 .nodes>li{flex:1 1 auto;border:1px solid var(--line);border-radius:.5rem;padding:.35rem .6rem;font-size:.875rem}
 .nodes>.bad{background:var(--tint);border-color:transparent}.nodes b{display:block}.nodes span{color:var(--tone);font-size:.8rem}
-.history{height:2rem;mask:repeating-linear-gradient(90deg,#000 0 calc(75%/48),#0000 0 calc(100%/48))}.history rect{fill:var(--bar)}
+.history{height:2rem;mask:repeating-linear-gradient(90deg,#000 0 calc(75%/48),#0000 0 calc(100%/48))}.history rect{fill:var(--bar)}.history .planned{--bar:var(--link)}
 .axis{display:flex;justify-content:space-between;gap:.75rem;margin-top:.25rem;color:var(--soft);font-size:.75rem;text-align:center}
 .axis>:is(:first-child,:last-child){white-space:nowrap}
 .tiles{display:grid;grid-auto-flow:column;grid-template-rows:auto auto;grid-auto-columns:minmax(0,1fr);gap:.6rem 2rem;list-style:none;margin:1rem 0;padding:1rem 0 0;border-top:1px solid var(--line)}

@@ -89,17 +89,6 @@ describe("an incident", () => {
     expect(problems.map(({ name }) => name)).toEqual(["sealed-node", "no-leader"]);
   });
 
-  it("is not begun by an upgrade, but has the upgrade during which the cluster went down", async () => {
-    using prod = watchCluster();
-    prod.start("upgrade");
-    const facts = { operations: { seals: [], upgrade: { run: "R1", by: "alice", at: prod.state.now } } };
-    await prod.stay({ ...STOPPED, facts }, 6 * MINUTE);
-
-    expect(await prod.list()).toEqual([]);
-    await prod.stay({ ...DOWN, facts }, MINUTE);
-    expect(await prod.list()).toMatchObject([{ runs: [{ id: "R1" }] }]);
-  });
-
   it("ends in spite of a standing warning, a forgotten run and an alert whose end never comes", async () => {
     using prod = watchCluster();
     const extra = [newProblem({})];

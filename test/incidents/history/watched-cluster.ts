@@ -53,7 +53,8 @@ export function watchCluster({ replicas = 1, ...options } = {}) {
   const poll = async ({ extra = [], unknown = [], logs, audit, leader = "vault-0", ...sketch }) => {
     const members = ["vault-0", "vault-1", "vault-2"].map((name) => member(name, { leader: name === leader }));
     const facts = { members, ...sketch.facts };
-    const observed = { ...buildClusterState({ ...sketch, at: state.now, facts }), logs, audit };
+    const last = sketch.downtimes && state.memory?.last;
+    const observed = { ...buildClusterState({ last, ...sketch, at: state.now, facts }), logs, audit };
     const { evaluation, memory } = evaluateCluster([...PROBLEMS, ...extra], observed, state.memory);
     state.memory = memory;
     // The sketch leaves most facts out.

@@ -52,6 +52,8 @@ describe("the series of the exporter", () => {
     // Only with a PKI or a canary: test/diagnosis/clients. Only with an audit log: test/system/alerts/cases/audit-log.slow.test.ts.
     const ofClients = /^sealwatch_(?:canary|expiry|audit_log)_/u;
     expect(elsewhere.filter((name) => !ofOthers.test(name) && !ofClients.test(name)).toSorted()).toEqual([
+      // Only during planned work: test/system/acceptance/maintenance.core.test.ts.
+      "sealwatch_maintenance_end_timestamp_seconds",
       "sealwatch_misconfigured",
       // Only with clients: test/diagnosis/outcomes.
       "sealwatch_mount_failures_total",
