@@ -142,6 +142,7 @@ function incidentsOf(fleet: Fleet, runs: IncidentDetails["runs"]): Incidents {
       { from: PAST.endedAt ?? 0, to: BEGAN, condition: "Healthy" },
       { from: BEGAN, condition: fleet[cluster] ?? "Unknown" },
     ],
+    maintenance: async () => [],
   };
 }
 
