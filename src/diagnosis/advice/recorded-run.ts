@@ -22,6 +22,8 @@ export type RecordedRun = {
   readonly isVersionRequired?: boolean | undefined;
   /** The last `session` output of a recovery that the run leads. */
   readonly recovery?: { readonly session: string; readonly at: Timestamp } | undefined;
+  /** When the run last measured the latency, if it was normal then. */
+  readonly measuredFastAt?: Timestamp | undefined;
   /** The run's calls, except those that certainly had no effect. */
   readonly calls: readonly RecordedCall[];
   /** What the run has seen of the nodes' seals, and what people have confirmed there. */

@@ -51,6 +51,8 @@ export const Operations = z.object({
   maintenance: MaintenanceState.optional(),
   /** The newest recovery that a run has led. It is `over` once a node was active after the run's end. */
   recovery: z.object({ run: z.string(), session: z.string(), status: z.enum(["open", "ended", "over"]) }).optional(),
+  /** When a run last measured the latency as normal. */
+  measuredFastAt: z.number().optional(),
   /** Runs that had ended by this time are accounted for. */
   readAt: z.number(),
   /** Why the runs could not be read at this poll. */
@@ -126,6 +128,7 @@ function updateOperations(
     inCharge: runInCharge(open, seals),
     maintenance: updateMaintenance(observation, requests, last.maintenance),
     recovery: updateRecovery(observation, runs, last.recovery),
+    measuredFastAt: Math.max(0, ...runs.map(({ measuredFastAt = 0 }) => measuredFastAt)) || undefined,
     readAt: observation.at,
   };
 }

@@ -2,7 +2,7 @@ import { isTimeout } from "../../lib/failure.ts";
 import type { Latency, Wait } from "../facts/latency.ts";
 import type { ClusterState, Finding } from "../evaluation/problem.ts";
 import type { Cause } from "./causes.ts";
-import { isSlow } from "./slowdown.ts";
+import { isSlow, sinceMeasuredFast, withAge, type Timing } from "./slowdown.ts";
 
 type CauseWording = Required<Pick<Finding, "says" | "helps">>;
 
@@ -57,8 +57,21 @@ type NamedCause = Required<Pick<Finding, "says" | "detail">> & {
 
 const MAX_AGE_MS = 60_000;
 
+/** The leader's times, except those that a run's newer measurement contradicts. */
+export function recentLatency(state: ClusterState): Latency | undefined {
+  const latency = lastReading(state);
+  if (latency === undefined) return undefined;
+  const current = (timing: Timing): Timing => sinceMeasuredFast(timing, state.last.operations?.value.measuredFastAt);
+  const { waits, routes } = latency;
+  return {
+    ...latency,
+    waits: { write: current(waits.write), read: current(waits.read), audit: current(waits.audit) },
+    routes: Object.fromEntries(Object.entries(routes).map(([route, timing]) => [route, current(timing)])),
+  };
+}
+
 /** On a slow cluster the metrics, or the login that they need, may time out. The last reading is used then. */
-export function recentLatency({ facts: { latency }, last, at }: ClusterState): Latency | undefined {
+function lastReading({ facts: { latency }, last, at }: ClusterState): Latency | undefined {
   if ("value" in latency) return latency.value;
   const isRecent = last.latency !== undefined && at - last.latency.at <= MAX_AGE_MS;
   return isRecent && isTimeout(latency.unknown) ? last.latency.value : undefined;
@@ -73,5 +86,5 @@ export function namedCause(state: ClusterState): NamedCause | undefined {
   const slow = (WAITS[cause.cause] ?? []).map((wait) => waits[wait]).find(isSlow);
   if (wording === undefined || slow === undefined) return undefined;
   const advice = { helps: wording.helps, runbook: "high-latency" };
-  return { says: wording.says, detail: cause.reason, advice, waitMs: slow.recent?.ms ?? 0 };
+  return { says: wording.says, detail: withAge(cause.reason, [slow], state.at), advice, waitMs: slow.recent?.ms ?? 0 };
 }

@@ -1,5 +1,6 @@
 /* Compares how long an operation takes with its own past. */
 import type { Timestamp } from "../../lib/clock.ts";
+import { formatDuration } from "../../lib/duration.ts";
 import { averageMs, type TimeSpent } from "./measurements.ts";
 
 /** Consecutive intervals in which an operation was slow. An interval in which it did not run is no interruption. */
@@ -17,7 +18,7 @@ export type Timing = {
   /** How many intervals make up `usualMs`. */
   readonly intervals: number;
   /** The mean time in the last interval in which the operation ran; undefined if it has not run recently. */
-  readonly recent?: { readonly ms: number; readonly at: Timestamp } | undefined;
+  readonly recent?: { readonly ms: number; readonly from?: Timestamp; readonly at: Timestamp } | undefined;
   readonly slowdown?: Slowdown | undefined;
 };
 
@@ -54,10 +55,10 @@ const RECENT_MS = 120_000;
 const NEW_NORMAL_MS = 86_400_000;
 
 export function updateTiming(before: Timing, interval: Interval): Timing {
-  const { spent, to, noticeableMs } = interval;
+  const { spent, from, to, noticeableMs } = interval;
   const { usualMs, intervals, slowdown } = before;
   if (spent.count === 0) return to - (before.recent?.at ?? to) < RECENT_MS ? before : { usualMs, intervals };
-  const recent = { ms: averageMs(spent), at: to };
+  const recent = { ms: averageMs(spent), from, at: to };
   const limitMs = Math.max(noticeableMs, TIMES_USUAL * (slowdown?.usualMs ?? usualMs));
   // A confirmed slowdown continues down to half of the limit, so that it does not flap.
   const isUsual = intervals < KNOWN_INTERVALS || recent.ms < (isSlow(before) ? limitMs / 2 : limitMs);
@@ -83,4 +84,23 @@ function learn({ usualMs, intervals }: Timing, ms: number): Timing {
 
 export function isSlow({ slowdown }: Timing): boolean {
   return slowdown?.isConfirmed === true;
+}
+
+/**
+ * Leaves out a time that began before a run measured the cluster as fast. The run's measurement is newer, and the next
+ * slow operation brings the slowdown back.
+ */
+export function sinceMeasuredFast(timing: Timing, fastAt: Timestamp | undefined): Timing {
+  const { usualMs, intervals, recent } = timing;
+  const isSuperseded = recent !== undefined && fastAt !== undefined && (recent.from ?? recent.at) < fastAt;
+  return isSuperseded ? { usualMs, intervals } : timing;
+}
+
+/** Longer than a scrape interval, so that a cluster with steady requests never exceeds it. */
+const FRESH_MS = 20_000;
+
+/** Adds the age of the newest of these times to a finding's detail, unless that time is fresh. */
+export function withAge(detail: string, timings: readonly Timing[], at: Timestamp): string {
+  const ageMs = Math.min(...timings.map(({ recent }) => at - (recent?.at ?? at)));
+  return timings.length === 0 || ageMs < FRESH_MS ? detail : `last measured ${formatDuration(ageMs)} ago: ${detail}`;
 }

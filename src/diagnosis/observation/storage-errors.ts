@@ -1,3 +1,4 @@
+import { sinceMeasuredFast } from "../latency/slowdown.ts";
 import { SLOW_WRITE_MS } from "../evaluation/limits.ts";
 import type { NodeView } from "./observation.ts";
 import type { ClusterState } from "../evaluation/problem.ts";
@@ -53,7 +54,8 @@ export function waitingForSlowStorage({ last: { storageWaits } }: ClusterState):
 /** The recent duration of a read or write on storage other than raft; undefined unless that duration is slow. */
 export function slowStorageMs(state: ClusterState, wait: "write" | "read"): number | undefined {
   const { latency } = state.facts;
-  const ms = "value" in latency ? (latency.value.waits[wait].recent?.ms ?? 0) : 0;
+  const fastAt = state.last.operations?.value.measuredFastAt;
+  const ms = "value" in latency ? (sinceMeasuredFast(latency.value.waits[wait], fastAt).recent?.ms ?? 0) : 0;
   return ms >= SLOW_WRITE_MS.withoutRaft && (topologyOf(state).storage ?? "raft") !== "raft" ? ms : undefined;
 }
 

@@ -3,7 +3,7 @@ import type { Wait } from "../facts/latency.ts";
 import { pathOf } from "../facts/outcomes.ts";
 import { namedCause, recentLatency } from "../latency/advice.ts";
 import { formatNumber } from "../latency/causes.ts";
-import { isSlow, type Timing } from "../latency/slowdown.ts";
+import { isSlow, withAge, type Timing } from "../latency/slowdown.ts";
 import { defineProblem, type ClusterState } from "../evaluation/problem.ts";
 
 const WAIT_NAMES: Readonly<Record<Wait, string>> = {
@@ -37,7 +37,9 @@ export const highLatency = defineProblem({
     const since = Math.min(...slow.map(({ timing }) => timing.slowdown?.since ?? state.at));
     const cause = namedCause(state);
     if (cause !== undefined) return [{ since, says: cause.says, detail: cause.detail, ...cause.advice }];
-    return [{ since, detail: shortList(slow.map(({ name, timing }) => `${name} takes ${describeTiming(timing)}`)) }];
+    const detail = shortList(slow.map(({ name, timing }) => `${name} takes ${describeTiming(timing)}`));
+    const timings = slow.map(({ timing }) => timing);
+    return [{ since, detail: withAge(detail, timings, state.at) }];
   },
 });
 

@@ -1,4 +1,5 @@
-import { SLOW_STORAGE } from "../latency/advice.ts";
+import { recentLatency, SLOW_STORAGE } from "../latency/advice.ts";
+import { withAge } from "../latency/slowdown.ts";
 import { defineProblem } from "../evaluation/problem.ts";
 import { slowStorageMs, waitingForSlowStorage } from "../observation/storage-errors.ts";
 import { topologyOf } from "../observation/topology.ts";
@@ -24,7 +25,8 @@ export const slowStorage = defineProblem({
   find: (state) => {
     const slow = (["write", "read"] as const).flatMap((wait) => {
       const ms = slowStorageMs(state, wait);
-      return ms === undefined ? [] : [`a ${wait} takes ${Math.round(ms)} ms`];
+      const timing = recentLatency(state)?.waits[wait];
+      return ms === undefined || !timing ? [] : [withAge(`a ${wait} takes ${Math.round(ms)} ms`, [timing], state.at)];
     });
     const waiting = waitingForSlowStorage(state);
     if (waiting.length > 0) slow.push(`status calls take seconds on ${waiting.join(", ")}`);

@@ -60,6 +60,7 @@ function recordOf(
     ...(typeof version === "string" && { version, isVersionRequired: results.some(requiresVersion) }),
     recovery: recoveryOf(events),
     maintenance: open && maintenanceRequestOf(open),
+    measuredFastAt: measuredFastAt(events),
     ...recordedSealOf(events),
     ...recordedRotationOf(events),
     calls: events.flatMap((event, index) =>
@@ -106,6 +107,14 @@ function recoveryOf(events: readonly RunEvent[]): RecordedRun["recovery"] {
   const last = events.findLast((event) => event.type === "StepSucceeded" && steps.has(event.step));
   const session = last?.type === "StepSucceeded" ? last.result["session"] : undefined;
   return last !== undefined && typeof session === "string" ? { session, at: last.at } : undefined;
+}
+
+function measuredFastAt(events: readonly RunEvent[]): RecordedRun["measuredFastAt"] {
+  const steps = new Set(
+    events.flatMap((event) => (event.type === "CheckRequested" && event.call.name === "vault.latency" ? event.step : [])),
+  );
+  const last = events.findLast((event) => event.type === "StepSucceeded" && steps.has(event.step));
+  return last?.type === "StepSucceeded" && last.result["cause"] === "healthy" ? last.at : undefined;
 }
 
 const FAILED: ReadonlySet<RunEvent["type"]> = new Set(["StepFailed", "StepStuck"]);

@@ -154,3 +154,28 @@ it.each([
 
   expect(readings.flatMap((latency) => evaluate(latency).problems)).toEqual([]);
 });
+
+describe.each([
+  { fault: "a slow disk", work: LEADER_DISK },
+  { fault: "a slow backend", work: BACKEND },
+])("$fault on a cluster whose requests then stop", ({ work }) => {
+  const IDLE = Object.fromEntries(Object.keys(CALM).map((timer) => [timer, [0, 0]]));
+  const readings = scrape([...times(8), ...times(3, work), ...times(3, IDLE), work]);
+  const [lastSlow, idle, slowAgain] = [readings[10], readings[13], readings[14]];
+  const problemsAfterRun = (latency: Latency, measuredFastAt: number) =>
+    evaluate(latency, { operations: { seals: [], lifted: [], readAt: 0, measuredFastAt } }).problems;
+
+  it("says how old its measurement is", () => {
+    const ages = [lastSlow, idle].map((latency) => /\d+s ago/u.exec(evaluate(latency).problems[0].detail)?.[0]);
+
+    expect(ages).toEqual([undefined, "45s ago"]);
+  });
+
+  it("is over once a run has measured it as fast, also within the slow interval", () => {
+    expect([...problemsAfterRun(idle, idle.readAt), ...problemsAfterRun(lastSlow, lastSlow.readAt - 1)]).toEqual([]);
+  });
+
+  it("is back with the first slow request after that run", () => {
+    expect(problemsAfterRun(slowAgain, idle.readAt)).toMatchObject([{ name: "high-latency" }]);
+  });
+});
