@@ -37,11 +37,15 @@ steps:
     offer: kms-unavailable
     finish: stopped
   - id: slow_again
-    title: Slow again
-    when: relapsed
-    say: Latency has not stayed normal.
+    title: Latency is not normal
+    when: is_unsteady
+    say:
+      - { when: was_normal, say: Latency has not stayed normal. }
+      - { elseWhen: 'steps.?still_well.?cause.orValue("") == "healthy"', say: Only the last measurement was normal. }
+      - else: Latency has not returned to normal.
     offer: self
     finish: stopped
 names:
   problems: steps.look.problems
-  relapsed: '[steps.?stays_well.?cause, steps.?still_well.?cause].exists(each, each.orValue("healthy") != "healthy")'
+  was_normal: has(steps.well) || steps.?stays_well.?cause.orValue("") == "healthy"
+  is_unsteady: '[steps.?stays_well.?cause, steps.?still_well.?cause].exists(each, each.orValue("healthy") != "healthy")'

@@ -293,6 +293,17 @@ tests:
       outcome: stopped
       says: ["has not stayed normal"]
 
+  - name: the disks stay slow, and people skip the wait
+    cluster: { faults: [{ slow: disks }] }
+    people:
+      - { at: repair, skip: it cannot be repaired tonight }
+      - { at: well, after: 6m, skip: the storage team has it }
+    expect:
+      failures: [{ step: requests_before, reason: refused }, { step: well, reason: timeout }]
+      outcome: stopped
+      says: [has not returned to normal]
+      saysNot: [has not stayed normal]
+
   - name: it heals for two looks only
     cluster: { faults: [{ slow: backend }] }
     changes:

@@ -54,6 +54,14 @@ export const clusterProblems = defineCheck({
       .string()
       .describe("One line for each problem that `count` counts, the worst first; empty if there is none."),
     helps: z.string().describe("What helps against these problems, one line each; empty if there is none."),
+    findings: z
+      .array(
+        z.object({
+          says: z.string().describe("The problem's sentence, without its numbers."),
+          runbook: z.string().describe("The runbook that fixes it."),
+        }),
+      )
+      .describe("Those of these problems that have a runbook. A run that shows such a sentence offers the runbook."),
     first_says: z.string().describe("The first line of `says`: the worst problem."),
     first_helps: z.string().describe("What helps against that one."),
     next: z
@@ -168,6 +176,7 @@ function toOutput(evaluation: Evaluation, node: string | undefined, ownAlert: st
     worst_names: [...new Set((critical.length > 0 ? critical : found).map(({ name }) => name))],
     says: found.map(problemSentence).join("\n"),
     helps: [...new Set(found.map(({ helps }) => helps))].join("\n"),
+    findings: found.flatMap(({ says, runbook }) => (runbook === undefined ? [] : { says, runbook })),
     first_says: found[0] === undefined ? "" : problemSentence(found[0]),
     first_helps: found[0]?.helps ?? "",
     forbidden: describeForbiddenRemedies(onThisStorage(evaluation, every)),

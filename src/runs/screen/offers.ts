@@ -1,6 +1,7 @@
+import { z } from "zod";
 import type { ClusterStatusView, ProblemView } from "../../diagnosis/views/status-view.ts";
 import type { Json } from "../../lib/json.ts";
-import { RECOVERY_RUNBOOK } from "../../vocabulary/recovery-runbook.ts";
+import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../../vocabulary/recovery-runbook.ts";
 import { offersOf, SELF, type Annotations } from "../../runbook/annotations.ts";
 import type { Input } from "../../runbook/input-schema.ts";
 import { defaultText, readInputText } from "../../runbook/input-value.ts";
@@ -35,7 +36,7 @@ type OfferFacts = Partial<Pick<ClusterStatusView, "at" | "next">> & {
   readonly problems: readonly Pick<ProblemView, "runbook" | "node">[];
 };
 
-const MAX_OFFERS = 3;
+const MAX_OFFERS = 5;
 
 export function offersIn(run: AnyRun, { findRunbook, facts }: OfferContext): readonly RunbookOffer[] {
   const offers = offeredIds(run, facts).flatMap((id) => {
@@ -80,8 +81,8 @@ function inputText({ type }: Input, value: Json): string {
 }
 
 /**
- * The runbooks that the shown steps and the run's current message offer. If they offer none, the recovery runbook is
- * offered when it is needed.
+ * The runbooks that the shown steps and the run's current message offer, and those of the problems that they list. If
+ * there are none, the recovery runbook is offered when it is needed.
  */
 export function offeredIds(run: AnyRun, facts?: Partial<OfferFacts>): readonly string[] {
   const shown = [...run.steps.filter(({ attempts }) => attempts > 0).slice(-1), ...latestRemarks(run)];
@@ -92,8 +93,30 @@ export function offeredIds(run: AnyRun, facts?: Partial<OfferFacts>): readonly s
     ...(sealedOutcome(run) === undefined ? [] : [REOPEN_RUNBOOK]),
     ...shown.flatMap(({ id }) => offersOf(stepAtPath(run, id))),
     ...annotations.flatMap(({ offers = [] }) => offers),
+    ...runbooksOfFindings(run, [currentText(run), ...shown.map(({ text = "" }) => text)], facts),
   ].flatMap((id) => (id === SELF ? same : id));
   return ids.length === 0 && leavesOutage(run, facts) ? [RECOVERY_RUNBOOK] : [...new Set(ids)];
+}
+
+const Findings = z.array(z.object({ says: z.string(), runbook: z.string() })).catch([]);
+
+/**
+ * The runbooks of the diagnosed problems that these texts list, unless a reading shows that a problem is over. An open
+ * run brings nodes back itself, and nothing but the runbook's own offer leads to the reopening of a sealed cluster.
+ */
+function runbooksOfFindings(run: AnyRun, texts: readonly string[], facts: Partial<OfferFacts> = {}): readonly string[] {
+  const isOver = (id: string): boolean => facts.at !== undefined && !facts.problems?.some(({ runbook }) => runbook === id);
+  return Object.values(run.results)
+    .flatMap(({ findings }) => (findings === undefined ? [] : Findings.parse(findings)))
+    .filter(({ says }) => texts.some((text) => text.includes(says)))
+    .map(({ runbook }) => runbook)
+    .filter((id) => id !== run.runbook.id && id !== REOPEN_RUNBOOK && !isOver(id))
+    .filter((id) => run.status === "finished" || !RECOVERY_RUNBOOKS.has(id));
+}
+
+function currentText(run: AnyRun): string {
+  if (run.status === "finished") return run.text;
+  return run.phase.name === "manual" ? `${run.phase.text}\n${run.phase.progress ?? ""}` : "";
 }
 
 function currentAnnotations(run: AnyRun): Annotations {

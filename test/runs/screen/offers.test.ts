@@ -1,6 +1,6 @@
-import { expect, it } from "@jest/globals";
+import { describe, expect, it } from "@jest/globals";
 import { offerLines } from "../../../src/cli/run/render-offers.ts";
-import { offersIn } from "../../../src/runs/screen/offers.ts";
+import { offeredIds, offersIn } from "../../../src/runs/screen/offers.ts";
 import { screenOf } from "../../../src/runs/screen/screen.ts";
 import { runTarget } from "../../../src/web/pages/run-list.ts";
 import { offerLinks } from "../../../src/web/pages/run-screen.ts";
@@ -63,4 +63,28 @@ it("never starts the reopening with one click", () => {
 
 it("names a run's target without bare flags and numbers", () => {
   expect(runTarget(stoppedRun("self"))).toBe("prod · vault-2 · 1.2 $x");
+});
+
+describe("a run that has diagnosed problems", () => {
+  const findings = [
+    { says: "prod holds very many leases.", runbook: "lease-explosion" },
+    { says: "vault-1 is sealed.", runbook: "sealed-node" },
+    { says: "prod is slow.", runbook: "outer" },
+    { says: "The disk is full.", runbook: "disk-full" },
+  ];
+  const LISTED = "Also found: prod holds very many leases. (180000 leases) vault-1 is sealed. prod is slow.";
+  const runWith = (step: object) => ({
+    ...loaded(playBook(bookOf([{ id: "end", ...step }]), {}).events()).run,
+    results: { look: { findings } },
+  });
+
+  it("offers the runbook of each problem that it lists, except its own", () => {
+    expect(offeredIds(runWith({ finish: "resolved", say: LISTED }))).toEqual(["lease-explosion", "sealed-node"]);
+  });
+
+  it("offers no runbook for a problem that has ended since", () => {
+    const facts = { at: T0, problems: [{ runbook: "sealed-node" }] };
+
+    expect(offeredIds(runWith({ finish: "resolved", say: LISTED }), facts)).toEqual(["sealed-node"]);
+  });
 });
