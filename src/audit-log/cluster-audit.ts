@@ -6,7 +6,7 @@ export type AuditSource = {
   readonly source: "file" | "pod" | "push";
   /** Why it cannot be read now, and what to do. */
   readonly error?: string | undefined;
-  /** The error is that its file does not exist. */
+  /** The error is that its file does not exist, or was deleted. */
   readonly isMissing?: boolean | undefined;
   /** The time of its newest record; undefined until one has arrived. Vault's standbys write none. */
   readonly lastRecordAt: Timestamp | undefined;

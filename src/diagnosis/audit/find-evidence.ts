@@ -124,10 +124,11 @@ function withoutUnusedFiles(sources: ClusterAudit["sources"], idle: readonly str
 
 function describeGap(
   node: string,
-  { error, lagMs, dropped, droppedAt = 0 }: AuditSource,
+  { error, isMissing, lagMs, dropped, droppedAt = 0 }: AuditSource,
   at: Timestamp,
 ): string | undefined {
-  if (error !== undefined) return `the audit log of ${node} cannot be read`;
+  if (error !== undefined)
+    return `the audit log of ${node} ${isMissing === true ? "is missing; run sealwatch doctor" : "cannot be read"}`;
   const isDropping = dropped > 0 && at - droppedAt < MAX_AUDIT_LAG_MS;
   return lagMs > MAX_AUDIT_LAG_MS || isDropping ? `a part of the audit log of ${node} was not read` : undefined;
 }

@@ -70,8 +70,11 @@ async function update(source: AuditFile): Promise<void> {
     () => undefined,
     (thrown: unknown) => thrown,
   );
-  source.error = error === undefined ? undefined : toFailure(error).message;
-  source.isMissing = error instanceof Error && (error.cause as NodeJS.ErrnoException | undefined)?.code === "ENOENT";
+  const { isDeleted, path } = source.file;
+  const deletion = isDeleted ? `${path} was deleted; make the server reopen it` : undefined;
+  source.error = error === undefined ? deletion : toFailure(error).message;
+  const isAbsent = error instanceof Error && (error.cause as NodeJS.ErrnoException | undefined)?.code === "ENOENT";
+  source.isMissing = isAbsent || isDeleted;
 }
 
 function isAtEnd({ file, error }: AuditFile): boolean {

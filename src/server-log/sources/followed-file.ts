@@ -24,13 +24,16 @@ type FileOptions = {
 
 /** A position in a log file, kept through a rotation by rename or by copy and truncate. Throws `FailureError`. */
 export class FollowedFile {
+  readonly path: string;
   position = 0;
   /** As of the last `update`, like the next two. */
   size = 0;
   modifiedAt: Timestamp = 0;
   /** Another file has the name. `update` goes on to it once this one has been read. */
   isReplaced = false;
-  readonly #path: string;
+  /** The file was deleted, and the server has not opened another. What it writes can be read, but is not kept. */
+  isDeleted = false;
+  #sizeWhenDeleted: number | undefined;
   readonly #options: FileOptions;
   readonly #buffer: Buffer;
   /** The part of the buffer that follows the position. */
@@ -40,7 +43,7 @@ export class FollowedFile {
   #splitter: LineSplitter;
 
   constructor(path: string, options: FileOptions) {
-    this.#path = path;
+    this.path = path;
     this.#options = options;
     this.#buffer = Buffer.allocUnsafe(READ_BYTES);
     this.#splitter = this.#newSplitter();
@@ -86,22 +89,25 @@ export class FollowedFile {
   }
 
   async #update(): Promise<void> {
-    const named = await stat(this.#path).catch((error: unknown) => {
+    const named = await stat(this.path).catch((error: unknown) => {
       // Between a rename and the next file.
       if (this.#handle === undefined) throw error;
     });
     if (named?.isFile() === false) throw Object.assign(new Error("not a file"), { code: "ENOTFILE" });
-    const { dev, ino } = await this.#measure();
+    const { dev, ino, nlink, size } = await this.#measure();
     // The server writes to a renamed file until it reopens its log.
     this.isReplaced = named !== undefined && named.size > 0 && (dev !== named.dev || ino !== named.ino);
+    this.#sizeWhenDeleted = nlink > 0 ? undefined : (this.#sizeWhenDeleted ?? size);
+    // An empty file under the name may be the one that an idle server has opened.
+    this.isDeleted = nlink === 0 && !this.isReplaced && (named === undefined || size !== this.#sizeWhenDeleted);
     if (!this.isReplaced || this.unread > 0) return;
-    this.isReplaced = false;
+    [this.isReplaced, this.#sizeWhenDeleted] = [false, undefined];
     await this.close();
     await this.#measure();
   }
 
   async #measure(): Promise<Stats> {
-    this.#handle ??= await open(this.#path, "r");
+    this.#handle ??= await open(this.path, "r");
     const stats = await this.#handle.stat();
     const mark = await this.#read(this.position - this.#mark.length, this.#mark.length);
     if (stats.size < this.position || !mark.equals(this.#mark)) this.seek(0);
@@ -137,7 +143,7 @@ export class FollowedFile {
       ["EACCES", "permission denied; let sealwatch's user read it"],
       ["ENOTFILE", `it is no regular file; correct ${this.#options.key}`],
     ]);
-    const message = `cannot read ${this.#path}: ${reasons.get(code) ?? `${code}; check the file and its disk`}`;
+    const message = `cannot read ${this.path}: ${reasons.get(code) ?? `${code}; check the file and its disk`}`;
     throw new FailureError({ reason: "not-found", retryable: true, message }, { cause: error });
   }
 }

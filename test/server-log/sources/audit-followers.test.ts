@@ -1,4 +1,4 @@
-import { appendFile, copyFile, mkdtemp, rename, rm, truncate } from "node:fs/promises";
+import { appendFile, copyFile, mkdtemp, open, rename, rm, truncate } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
@@ -156,4 +156,35 @@ it("counts a pushed record once, and shows shippers to other processes only afte
 
   expect([before, one.paths()]).toEqual([undefined, ["1", "2"]]);
   expect(other.source("a")).toEqual({ source: "push", lastRecordAt: T0 - 9000, lagMs: 9000, dropped: 0 });
+});
+
+it.each([
+  ["nothing", async () => undefined],
+  ["an empty file", async (path: string) => await appendFile(path, "")],
+])("reports a deleted file with %s in its place, and reads it until the server reopens it", async (_name, replace) => {
+  await using log = await follow();
+  await using server = await open(log.file(), "a");
+  await log.read();
+  await rm(log.file());
+  await replace(log.file());
+  await log.read();
+  await server.write(fileOf([record("lost")]));
+  await log.read();
+  const deleted = log.source("a");
+  await log.write([record("kept")]);
+  await log.read();
+
+  expect(deleted).toMatchObject({ isMissing: true, error: expect.stringContaining(log.file()) });
+  expect([log.paths(), log.source("a").error]).toEqual([["lost", "kept"], undefined]);
+});
+
+it("reports nothing of an idle server whose rotated file was deleted", async () => {
+  await using log = await follow();
+  await log.write([record("old")]);
+  await log.read();
+  await rm(log.file());
+  await appendFile(log.file(), "");
+  await log.read();
+
+  expect(log.source("a").error).toBeUndefined();
 });

@@ -1,10 +1,13 @@
 import { MAX_AUDIT_LAG_MS } from "../../../diagnosis/evaluation/limits.ts";
 import type { AuditSource } from "../../../audit-log/cluster-audit.ts";
+import type { Evaluation } from "../../../diagnosis/evaluation/evaluation.ts";
+import { objectionsTo } from "../../../diagnosis/guards/objections.ts";
 import { leaderOf } from "../../../diagnosis/observation/leader-status.ts";
 import type { LogEvidence } from "../../../diagnosis/logs/log-quote.ts";
 import type { Timestamp } from "../../../lib/clock.ts";
 import { formatDuration } from "../../../lib/duration.ts";
 import { isNotUnderstood } from "../../../server-log/summary.ts";
+import { PACKAGES } from "../../../vocabulary/site.ts";
 import { ok, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import type { Rule } from "../rule.ts";
 
@@ -79,13 +82,27 @@ const IF_TOO_FAST = {
  */
 export const auditLogs: Rule = {
   name: "audit-log",
-  evaluate: ({ evaluation: { audit, nodes, leaderStatus, at } }) =>
-    audit === undefined
-      ? [ok(AUDIT_OFFER)]
-      : nodes.map(({ name }) =>
-          evaluateAuditSource(name, audit.sources.get(name), name === leaderOf(leaderStatus), at),
-        ),
+  evaluate: ({ evaluation, evaluation: { audit, nodes, leaderStatus, at } }) => {
+    if (audit === undefined) return [ok(AUDIT_OFFER)];
+    return nodes.map(({ name }) => {
+      const log = audit.sources.get(name);
+      return log?.isMissing === true && log.error !== undefined
+        ? warning(splitAdvice(log.error, "")[0], adviseOnMissingFile(evaluation, name), name)
+        : evaluateAuditSource(name, log, name === leaderOf(leaderStatus), at);
+    });
+  },
 };
+
+/** A server keeps writing to a deleted file, and SIGHUP discards that file. So it is copied first. */
+const REOPEN_COMMAND =
+  "find /proc/SERVER_PID/fd -lname '*(deleted)' -exec cp --backup=numbered -t OTHER_DISK {} + && kill -HUP SERVER_PID";
+
+/** sealwatch cannot tell a deleted file from a wrong path, but the SIGHUP can. */
+function adviseOnMissingFile(evaluation: Evaluation, node: string): string {
+  const [objection] = objectionsTo(evaluation, "sighup", node);
+  if (objection !== undefined) return `do not send SIGHUP now, because ${objection.why}; fix that first`;
+  return `if the file was deleted or moved, the server needs a SIGHUP to create it again. As root on ${node}, this saves the deleted records and sends the signal: \`${REOPEN_COMMAND}\`. If no file appears, compare nodes[].auditLog.file with \`${PACKAGES[evaluation.setup?.product ?? "vault"].binary} audit list -detailed\``;
+}
 
 function evaluateAuditSource(node: string, log: AuditSource | undefined, isLeader: boolean, at: Timestamp): Verdict {
   if (log === undefined)
