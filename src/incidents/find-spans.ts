@@ -37,7 +37,7 @@ export type Span = {
  * An emergency seal and its reopening are an incident whatever the diagnosis says, because people decide on them.
  * Clients may be locked out until the run ends.
  */
-const SEAL = "emergency-seal";
+export const SEAL_RUNBOOK = "emergency-seal";
 
 /** The times of a cluster's incidents, oldest first. */
 export function findSpans(record: ClusterRecord, hasPassed: HasPassed): readonly Span[] {
@@ -103,7 +103,7 @@ function alertSpan(
  */
 function runSpan(run: ListedRun, record: ClusterRecord, observed: Span | undefined): Span | undefined {
   const { runbook, startedAt, finishedAt = Infinity } = run.summary;
-  if (runbook === SEAL || runbook === REOPEN_RUNBOOK) return sealSpan(run, record);
+  if (runbook === SEAL_RUNBOOK || runbook === REOPEN_RUNBOOK) return sealSpan(run, record);
   if (observed !== undefined) return isAcuteRunbook(runbook) ? toSpan(observed.from, observed.to) : undefined;
   const healthy = record.conditions.find((each) => each.condition === "Healthy" && endOf(each) > startedAt);
   const to = Math.min(finishedAt, healthy?.from ?? Infinity);
@@ -132,9 +132,9 @@ function sealBefore(at: Timestamp, { runs, conditions }: ClusterRecord): Timesta
     .map(({ summary }) => summary)
     .findLast(
       ({ runbook, state, startedAt }) =>
-        startedAt < at && (runbook === SEAL || (runbook === REOPEN_RUNBOOK && state === "resolved")),
+        startedAt < at && (runbook === SEAL_RUNBOOK || (runbook === REOPEN_RUNBOOK && state === "resolved")),
     );
-  return last?.runbook === SEAL && firstSeenUp(conditions, (last.finishedAt ?? at) + QUIET_MS) >= at
+  return last?.runbook === SEAL_RUNBOOK && firstSeenUp(conditions, (last.finishedAt ?? at) + QUIET_MS) >= at
     ? last.startedAt
     : undefined;
 }

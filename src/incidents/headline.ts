@@ -1,6 +1,7 @@
-import { affectsClients, isOutageProblem } from "../diagnosis/evaluation/acute.ts";
+import { affectsClients, isAcuteRunbook, isOutageProblem } from "../diagnosis/evaluation/acute.ts";
 import { SEALED_ON_PURPOSE } from "../diagnosis/evaluation/intentional-seal.ts";
-import { isLasting, type ClusterRecord, type HasPassed } from "./find-spans.ts";
+import { REOPEN_RUNBOOK } from "../runs/engine/sealed-outcome.ts";
+import { isLasting, SEAL_RUNBOOK, type ClusterRecord, type HasPassed } from "./find-spans.ts";
 import { endOf, type RecordedAlert, type RecordedProblem } from "./history.ts";
 import type { Incident, LogText, Period } from "./incident.ts";
 import { describeProblem, describeWithReason, pastQuote } from "./past-tense.ts";
@@ -127,9 +128,11 @@ function asClause(sentence: string, cluster: string): string {
 }
 
 function titleWithoutProblem(cluster: string, own: ClusterRecord): string {
+  // An emergency seal is the incident, whatever alerts it caused and whatever else ran near it.
+  const seal = own.runs.find(({ summary }) => summary.runbook === SEAL_RUNBOOK);
   const alert = own.alerts.find((each) => isRelevant(each, own));
-  if (alert !== undefined) return `${alert.name} fired for ${cluster}.`;
-  const [run] = own.runs;
+  if (alert !== undefined && seal === undefined) return `${alert.name} fired for ${cluster}.`;
+  const run = seal ?? best(own.runs, ({ summary: { runbook } }) => [runbook === REOPEN_RUNBOOK, isAcuteRunbook(runbook)]);
   return run === undefined ? `${cluster} was Down.` : `The runbook ${run.summary.runbook} was started on ${cluster}.`;
 }
 

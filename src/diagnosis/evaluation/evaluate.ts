@@ -60,9 +60,9 @@ export function evaluateCluster(
   );
   const occurrences = verdicts.flatMap(({ problem, findings }) => findings.map((finding) => ({ problem, finding })));
   const { logs, last } = evaluateLogs(state, topology, occurrences);
-  const found = occurrences
-    .map(({ problem, finding }) => toFound(problem, finding, { state, since, logs }))
-    .toSorted(bySeverityThenAge);
+  const found = withDistinctLines(
+    occurrences.map(({ problem, finding }) => toFound(problem, finding, { state, since, logs })),
+  ).toSorted(bySeverityThenAge);
   const isConsequence = (each: FoundProblem): boolean => found.some((cause) => explains(problems, cause, each));
   return {
     evaluation: withSafeAdvice(problems, {
@@ -98,6 +98,16 @@ export function evaluateCluster(
     }),
     memory: { at: state.at, leader: leaderOf(state.leaderStatus), last, since: startTimes(found, unknown, since) },
   };
+}
+
+/** Adds the node or mount to findings that would otherwise be printed as the same line. */
+function withDistinctLines(found: readonly FoundProblem[]): readonly FoundProblem[] {
+  return found.map((each) => {
+    const subject = each.node ?? each.mount;
+    const isRepeated = found.some((other) => other !== each && other.says === each.says && other.detail === each.detail);
+    if (!isRepeated || subject === undefined) return each;
+    return { ...each, detail: [`affects ${subject}`, each.detail].filter(Boolean).join("; ") };
+  });
 }
 
 function startTimes(

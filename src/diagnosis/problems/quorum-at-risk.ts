@@ -30,8 +30,7 @@ export const quorumAtRisk = defineProblem({
     const expected = state.entry === undefined ? `, and ${state.expectedNodes} nodes are expected` : "";
     const detail = `${left} of ${voters} voters are healthy${expected}`;
     const names = lost.filter((name) => state.members.some(({ node }) => node === name));
-    if (names.length > 0)
-      return names.map((node) => ({ node, detail: names.length > 1 ? `${node} is unhealthy; ${detail}` : detail }));
+    if (names.length > 0) return names.map((node) => ({ node, detail }));
     // `lost-peer` only accepts configured nodes.
     return [{ detail: `${detail}; unavailable: ${lost.join(", ")}`, runbook: "diagnose" }];
   },

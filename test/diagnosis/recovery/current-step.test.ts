@@ -2,6 +2,8 @@ import { describe, expect, it } from "@jest/globals";
 import { objectToInstruction } from "../../../src/diagnosis/guards/instructions.ts";
 import { advanceRecovery } from "../../../src/diagnosis/recovery/advance.ts";
 import { currentStep } from "../../../src/diagnosis/recovery/current-step.ts";
+import { buildContext } from "../../../src/diagnosis/recovery/context.ts";
+import { describeStep } from "../../../src/diagnosis/recovery/describe.ts";
 import { hasEffect } from "../../../src/diagnosis/recovery/effects.ts";
 import { NO_HISTORY } from "../../../src/diagnosis/recovery/history.ts";
 import { nextStep } from "../../../src/diagnosis/recovery/next-step.ts";
@@ -307,4 +309,15 @@ it("has people make an empty member join before it asks for its data", () => {
   const waited = { ...NO_HISTORY, attempts: [{ kind: "wait", node: "vault-2", hasFailed: true }] };
 
   expect(nextStep(state, {}, waited)).toEqual({ kind: "ask-lost", subject: "empty", nodes: ["vault-2"] });
+});
+
+it("names a missing peers.json first if the survivors elect no leader", () => {
+  const standby = { state: "standby", leader: { leaderAddress: "" } } as const;
+  const evaluation = evaluateSketch({ last, nodes: { "vault-0": standby, "vault-1": standby, "vault-2": "closed" } });
+  const peers = { survivors: ["vault-0", "vault-1"], lost: ["vault-2"], stage: "started" } as const;
+  const [state, history] = [recoveryStateOf(evaluation), { ...NO_HISTORY, peers, excluded: peers.lost }];
+
+  const { advice } = describeStep(evaluation, buildContext(state, {}, history), nextStep(state, {}, history));
+
+  expect(advice).toMatch(/^[^.]*vault-0, vault-1[^.]*peers\.json/u);
 });

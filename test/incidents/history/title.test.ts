@@ -43,6 +43,18 @@ describe("an incident's title", () => {
     expect(await prod.list()).toMatchObject([{ worst: "Down", title: expect.stringMatching(title) }]);
   });
 
+  it("names an emergency seal that no server watched, and not the run before it", async () => {
+    using prod = watchCluster();
+    const endEarlier = prod.start("sealed-node");
+    prod.state.now += MINUTE;
+    endEarlier();
+    const endSeal = prod.start("emergency-seal");
+    prod.state.now += MINUTE;
+    endSeal();
+
+    expect(await titleOf(prod)).toContain("emergency-seal");
+  });
+
   it("keeps the cause while the repaired node is still sealed", async () => {
     using prod = watchCluster();
     await prod.stay({ ...STOPPED, logs: exited(prod) }, MINUTE);
