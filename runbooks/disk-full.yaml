@@ -116,7 +116,7 @@ steps:
       - &rescue
         else: >-
           If `lsof` listed a deleted one, copy it before SIGHUP or a failed write destroys it:
-          `cp /proc/SERVER_PID/fd/FD OTHER_DISK/`. To move the open one, unless requests hang:
+          `cp --backup=numbered /proc/SERVER_PID/fd/FD OTHER_DISK/`. To move the open one, unless requests hang:
     textFirst: true
     commands:
       - when: "!audit_blocks"

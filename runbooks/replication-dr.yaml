@@ -266,7 +266,7 @@ steps:
           clients use: it points here now. The snapshot keeps the unreplicated data, which the next step discards.
         textFirst: true
         commands:
-          - vault operator raft snapshot save -address=OLD_PRIMARY old-primary.snap
+          - ${newFileCommand("old-primary.snap")} && vault operator raft snapshot save -address=OLD_PRIMARY old-primary.snap
           - vault write -address=OLD_PRIMARY -f sys/replication/dr/primary/demote
           - vault read -address=OLD_PRIMARY sys/replication/dr/status
         labels: { done: "Saved, and now a secondary", skip: Already saved and demoted }

@@ -10,7 +10,7 @@ impact: >-
 verify: A new backup of the job has arrived, and its archive ends with SHA256SUMS.sealed. The alert then resolves by itself.
 byHand:
   - say: Read the backup job's log, and check the space at its destination.
-  - say: "On raft, take one now: `vault operator raft snapshot save NAME-manual.snap`"
+  - say: "On raft, take one now under a new name: `vault operator raft snapshot save NAME-manual.snap`"
   - say: "Verify it: `sealwatch snapshot inspect NAME-manual.snap`"
 escalate: One missed backup can wait until morning. After two, or with no failure tolerance, page the job's owner.
 departs: The job's exit code proves nothing, because Vault answers 200 before it has read the snapshot. Check the file.
@@ -67,7 +67,7 @@ steps:
     title: Fix the job and run it once
     summary: Fix the job, and run it once. If the fix has to wait, save a snapshot by hand.
     byHand:
-      - ${program} operator raft snapshot save NAME-manual.snap
+      - ${newFileCommand("NAME-manual.snap")} && ${program} operator raft snapshot save NAME-manual.snap
       - sealwatch snapshot inspect NAME-manual.snap
     manual:
       - "Use the job's own user and token: another token would hide the fault."
@@ -82,7 +82,9 @@ steps:
     secrets: true
     commands:
       - when: has_snapshots
-        run: ${program} operator raft snapshot save -address=${leader.address} NAME-manual.snap
+        run: >-
+          ${newFileCommand("NAME-manual.snap")} && ${program} operator raft snapshot save -address=${leader.address}
+          NAME-manual.snap
       - { when: has_snapshots, run: tar -tzf NAME-manual.snap }
     labels: { done: The new backup is there }
 goal:

@@ -11,6 +11,8 @@ steps:
       nodes.
     secrets: true
     commands:
-      - ${program} operator raft snapshot save -address=${steps.snapshot_source.address} ${inputs.name}
+      - >-
+        ${newFileCommand(inputs.name)} && ${program} operator raft snapshot save
+        -address=${steps.snapshot_source.address} ${inputs.name}
     help: "`sealwatch snapshot inspect ${inputs.name}` verifies the file. To restore it with a runbook, put it in a backup destination."
     labels: { done: Snapshot saved }

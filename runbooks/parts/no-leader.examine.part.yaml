@@ -93,12 +93,13 @@ steps:
       - { elseWhen: steps.numbers.causes.size() > 0, say: "Begin with: ${steps.numbers.causes}." }
       - else: Check each node's log, clock and disk, and the network between them. Does no node win, or does the winner give up?
       - Run these on each node.
-      - { when: on_raft, say: 'OTHER_NODE is each peer, and RAFT_PATH is `path` in `storage "raft"`.' }
+      - { when: on_raft && cluster_addresses.size() == 0, say: OTHER_NODE is each peer. }
+      - { when: on_raft, say: 'RAFT_PATH is `path` in `storage "raft"`.' }
       - "Do not restart an unsealed node: it could come back sealed."
     commands:
       - ${logCommand("")}
       - { when: "!steps.k8s.configured", run: chronyc tracking }
-      - { when: on_raft, run: "nc -vz OTHER_NODE ${cluster_ports}" }
+      - { when: on_raft, run: "${connectCommand(cluster_addresses)}" }
       - { when: on_raft, run: df -h RAFT_PATH }
     ifSkipped: ${inputs.cluster} stays without a stable leader. The run ends, unless the election may need a voter that is down.
     help:
@@ -119,7 +120,9 @@ steps:
 names:
   clocks: steps.clocks
   ports: steps.ports
-  cluster_ports: steps.?next.?cluster_ports.orValue(["8201"])
+  remembered_addresses: steps.?next.?cluster_addresses.orValue([])
+  # Without a leader, Vault reports only the address of the last one.
+  cluster_addresses: "remembered_addresses.size() > 0 || ports.unknown_names.size() > 0 ? remembered_addresses : ports.ports.map(port, port.address)"
   host: steps.host
   unreported_hosts: host.untold_names + host.disk_unknown_names + host.cpu_unknown_names + host.memory_unknown_names
   only_leader_is_short: has(host) && host.alone_name == steps.now.node

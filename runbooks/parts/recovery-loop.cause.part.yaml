@@ -64,7 +64,8 @@ steps:
     labels: { skip: *cannot_fix }
     ifSkipped: *stronger
     help:
-      - "- Check the clock (`chronyc tracking`), the disk (`df -h`) and the cluster port (`nc -vz OTHER_NODE ${ports}`)."
+      - "- Check the clock (`chronyc tracking`), the disk (`df -h`), and from each node the cluster ports:"
+      - "```\n${connectCommand(next.cluster_addresses)}\n```"
       - '- "post-unseal setup failed": a node won the election and gave up. The line before says why.'
     watch:
       check: cluster.next-step

@@ -13,9 +13,9 @@ steps:
     manual: Use the storage's own tool, and verify the backup.
     commands:
       - when: nodes.storage == "consul"
-        run: consul snapshot save ${snapshot_name}
+        run: ${newFileCommand(snapshot_name)} && consul snapshot save ${snapshot_name}
       - when: nodes.storage == "postgresql"
-        run: pg_dump --format=custom --file=${snapshot_name} DATABASE
+        run: ${newFileCommand(snapshot_name)} && pg_dump --format=custom --file=${snapshot_name} DATABASE
     labels: { done: Backup verified }
 names:
   saves_by_hand: has(steps.own_snapshot) && steps.own_snapshot.answer

@@ -16,7 +16,9 @@ tests:
         - journalctl -u BACKUP_JOB --since -2d
         - df -h DIRECTORY
         - tar -tzf NEWEST_FILE
-        - bao operator raft snapshot save -address=https://vault-0.prod.example:8200 NAME-manual.snap
+        - >-
+          { test ! -e NAME-manual.snap || ! echo 'The file exists. Choose another name.'; } &&
+          bao operator raft snapshot save -address=https://vault-0.prod.example:8200 NAME-manual.snap
         - tar -tzf NAME-manual.snap
 
   - name: the commands are those of HashiCorp's program where its server runs
@@ -30,7 +32,9 @@ tests:
         - journalctl -u BACKUP_JOB --since -2d
         - df -h DIRECTORY
         - tar -tzf NEWEST_FILE
-        - vault operator raft snapshot save -address=https://vault-0.prod.example:8200 NAME-manual.snap
+        - >-
+          { test ! -e NAME-manual.snap || ! echo 'The file exists. Choose another name.'; } &&
+          vault operator raft snapshot save -address=https://vault-0.prod.example:8200 NAME-manual.snap
 
   - name: the cluster has no failure tolerance, so it is urgent
     cluster: { faults: [{ stop: vault-2 }] }

@@ -8,6 +8,7 @@ import {
   updateImage,
 } from "./kubernetes-operators.ts";
 import { shellWord } from "../lib/shell-word.ts";
+import { DEFAULT_CLUSTER_PORT } from "./raft.ts";
 import { commandLines, fillCommand, PACKAGES, type Site } from "./site.ts";
 
 export type CommandContext = {
@@ -72,10 +73,8 @@ const BUILDERS = {
   log: ({ inPod, configured, namespace, pod, lines }) =>
     inPod && configured.log === undefined ? `kubectl logs -n ${namespace} ${pod} --tail=200` : lines("log"),
   rejoin,
-  archive: ({ directory, archive }) =>
-    archive === undefined
-      ? `tar -C ${directory} -czpf ${SOME_ARCHIVE} .`
-      : `(umask 077 && tar -C ${directory} --exclude='./old-*' -czpf ${archive}.new .) && mv -v --backup=numbered ${archive}.new ${archive}`,
+  archive: ({ directory, archive = SOME_ARCHIVE }) =>
+    `(umask 077 && tar -C ${directory} --exclude='./old-*' -czpf ${archive}.new .) && mv -v --backup=numbered ${archive}.new ${archive}`,
   unarchive: ({ directory, archive }) =>
     [
       `tar -tzf ${archive ?? SOME_ARCHIVE}`,
@@ -92,6 +91,8 @@ const BUILDERS = {
       ? `${binary} write -address=KMS_ADDRESS transit/encrypt/KEY plaintext=dGVzdA==`
       : (KMS_TESTS.get(seal) ?? ""),
   fix: ({ product }, fixes) => readFixes(fixes).map((fix) => renderFix(fix, product).command),
+  connect: (_target, addresses) => connect(addresses),
+  newFile: (_target, file) => newFileCommand(file),
   raiseIndex,
   deletePod,
   operator: switchOperator,
@@ -116,7 +117,8 @@ export const NODE_COMMANDS = Object.keys(BUILDERS) as readonly NodeCommand[];
  * What a person runs for these nodes, one command on each line. An unknown value is a placeholder in capitals.
  * `argument` is the version for the commands that install or check one, the JSON for `peers`,
  * the seal's type for `kmsTest`, the fixes for `fix`, `stop` or `resume` for `operator`, the replicas for `scale`,
- * and the old cluster's last known raft index for `raiseIndex`.
+ * the addresses for `connect`, joined by commas, the file for `newFile`, and the old cluster's last known raft index for
+ * `raiseIndex`.
  */
 export function nodeCommand(
   name: NodeCommand,
@@ -128,6 +130,22 @@ export function nodeCommand(
     [BUILDERS[name](resolveTarget(node, context, argument), argument)].flat().join("\n"),
   );
   return [...new Set(commands)].join("\n");
+}
+
+/** Fails with a message if the file exists. It precedes a backup command, which would overwrite that file. */
+export function newFileCommand(file: string): string {
+  return `{ test ! -e ${shellWord(file)} || ! echo 'The file exists. Choose another name.'; }`;
+}
+
+/** Addresses come from the servers, so only a plain host and port are used. */
+function connect(addresses: string): readonly string[] {
+  const targets = addresses.split(",").flatMap((address) => {
+    const [, host, ipv6, port] = /^(?:(\w[\w.-]*)|\[([\da-f:.]+)\]):(\d{1,5})$/iu.exec(address) ?? [];
+    return port === undefined ? [] : `${host ?? ipv6} ${port}`;
+  });
+  return (targets.length === 0 ? [`OTHER_NODE ${DEFAULT_CLUSTER_PORT}`] : [...new Set(targets)]).map(
+    (target) => `nc -vz -w 5 ${target}`,
+  );
 }
 
 function callNode({ inPod, namespace, pod, binary, address }: Target, subcommand: string): string {

@@ -100,6 +100,31 @@ describe("the commands for raft's data, in a shell", () => {
     expect(sh("stat -c %a *.tar.gz")).toBe("600");
   });
 
+  it("keeps an earlier archive also if the raft path is a placeholder", () => {
+    const archive = command("archive", "", { raftPath: undefined })
+      .replace("RAFT_PATH", DATA)
+      .replaceAll("/OTHER_DISK/", "");
+    sh(`${archive}; echo second > ${DATA}/vault.db; ${archive}`);
+
+    expect(sh("for file in *.~1~ *.tar.gz; do tar -xzOf $file ./vault.db; done")).toBe("first\nsecond");
+  });
+
+  it("a backup command after newFile runs once, and then fails and says why", () => {
+    const backUp = (text: string) => `${command("newFile", "it's a.snap")} && echo ${text} > "it's a.snap"`;
+
+    expect(sh(`${backUp("first")}; ${backUp("second")} || cat *.snap`)).toMatch(/exists.*\nfirst$/u);
+  });
+
+  it.each([
+    ["a:39638,10.0.0.2:41220,[::1]:44088", ["a 39638", "10.0.0.2 41220", "::1 44088"]],
+    ["-e:1,$(id):2,a:8201,a:8201", ["a 8201"]],
+    ["", ["OTHER_NODE 8201"]],
+  ])("connect gives nc one host and one port at a time, for %j", (addresses, targets) => {
+    const printed = sh(`nc() { shift 3; test $# = 2 && echo "$@"; }\n${command("connect", addresses)}`);
+
+    expect(printed.split("\n")).toEqual(targets);
+  });
+
   it("unarchive leaves the data without an archive", () => {
     expect(sh(`${command("unarchive")} || cat ${DATA}/vault.db`)).toBe("first");
   });

@@ -3,6 +3,7 @@ import type { SnapshotTarget } from "../../backup/snapshot-target.ts";
 import { formatBytes } from "../../lib/bytes.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { shellWord } from "../../lib/shell-word.ts";
+import { newFileCommand } from "../../vocabulary/node-command.ts";
 import type { PolicyRule } from "../../vocabulary/vault-policy.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
@@ -83,7 +84,7 @@ async function readFacts(context: ActionContext, active: VaultNode, input: Input
   if (context.cluster.operator.kind === "read-only") {
     // Not `cliCommand`: on Kubernetes, that would save the file inside a pod.
     const program = (await context.cluster.product(unauditedRead(context))) === "openbao" ? "bao" : "vault";
-    const command = `${program} operator raft snapshot save -address=${shellWord(active.address)} ${shellWord(input.name)}`;
+    const command = `${newFileCommand(input.name)} && ${program} operator raft snapshot save -address=${shellWord(active.address)} ${shellWord(input.name)}`;
     return [readOnlyRefusal(context, `run \`${command}\` with your own login`)];
   }
   const [free, permitted] = await Promise.all([

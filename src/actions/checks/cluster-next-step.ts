@@ -60,6 +60,7 @@ const Output = z.object({
   is_log_quoted: z
     .boolean()
     .describe("sealwatch quotes an error from the log of `nodes`, or of any node if there are none."),
+  cluster_addresses: Names.describe("The host and port at which the other nodes reach each member, as far as known."),
   cluster_ports: Names.describe("The ports on which the other nodes reach `nodes`, or any member if there are none."),
   warning: z.string().describe("The prohibition that matters most; may be empty."),
   version: z.string().describe("The version to install before a start, once no older one may run; otherwise empty."),
@@ -242,6 +243,7 @@ function aboutStep(evaluation: Evaluation, context: RecoveryContext, step: Recov
     seal_change: sealChange,
     is_final: isFinal(step),
     is_log_quoted: isLogQuoted(evaluation.logs, step.nodes),
+    cluster_addresses: (evaluation.members?.value ?? evaluation.layout?.members ?? []).map(({ address }) => address),
     cluster_ports: [...portsOf(evaluation, step)],
     was_started: hasFailed(context.history, "start", node),
     ...target,

@@ -61,11 +61,19 @@ export const BUILT_IN_FUNCTIONS = {
   },
   archiveCommand: {
     usage: "archiveCommand(nodes)",
-    summary: "Archives `raftPath` beside it, and keeps earlier archives.",
+    summary: "Archives `raftPath` beside it, and keeps earlier archives under numbered names.",
   },
   unarchiveCommand: {
     usage: "unarchiveCommand(nodes)",
     summary: "Moves a stopped server's data aside, and unpacks the last archive.",
+  },
+  newFileCommand: {
+    usage: "newFileCommand(file)",
+    summary: "Fails if the file exists. Put it and `&&` before a backup command, so that no earlier backup is overwritten.",
+  },
+  connectCommand: {
+    usage: "connectCommand(addresses)",
+    summary: "Opens a connection to each `host:port` in the list, with one command for each.",
   },
   peersCommand: { usage: "peersCommand(nodes, json)", summary: "Writes `raft/peers.json` in `raftPath`." },
   raiseIndexCommand: {

@@ -27,6 +27,8 @@ const WITHOUT_NODE: Partial<Record<NodeCommand, readonly string[]>> = {
   image: ["string"],
   updateImage: ["string"],
   fix: ["string"],
+  connect: ["list"],
+  newFile: ["string"],
 };
 
 export function declareCommands(environment: Environment): Environment {

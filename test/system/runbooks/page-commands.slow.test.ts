@@ -2,6 +2,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { OutlineLine } from "../../../src/runbook/assembly/outline.ts";
+import { newFileCommand } from "../../../src/vocabulary/node-command.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { RUNBOOKS } from "../../support/results/subjects.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
@@ -23,7 +24,7 @@ function taskCommands(step): readonly string[] {
 }
 
 const OWN = [...new Set(books.flatMap(({ outline }) => templatesOf(outline.lines)))].filter(
-  (template) => /^(?:\$\{program\}|sealwatch) /u.test(template) && !ofTasks.has(template),
+  (template) => /^(?:\$\{program\} |sealwatch |\$\{newFileCommand)/u.test(template) && !ofTasks.has(template),
 );
 
 describeOnBoth(["vault", "openbao", "openssl"], "the commands on the runbooks' pages", (product) => {
@@ -48,6 +49,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "the commands on the runbooks' p
     const run = async (template: string, address = leader.address) => {
       ran.add(template);
       const named = template
+        .replace(/\$\{newFileCommand\("(.*?)"\)\}/u, (_call, file) => newFileCommand(file))
         .replace("${program}", program)
         .replace("${inputs.cluster}", "prod")
         .replace("${inputs.snapshot}", "FILE.snap");
@@ -58,6 +60,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "the commands on the runbooks' p
       expect({ template, code }).toEqual({ template, code: 0 });
       return printed;
     };
+    const saveOnce = async (file: string) => {
+      const template = `\${newFileCommand("${file}")} && \${program} operator raft snapshot save ${file}`;
+      await printedBy(template);
+      const first = await shell(`sha256sum ${file}`);
+      await write(cluster, "shop/more", { file });
+      expect([(await run(template)).code, await shell(`sha256sum ${file}`)]).toEqual([1, first]);
+    };
     await shell(`${program} login -no-print -address=${leader.address}`, admin.client_token);
 
     expect(await printedBy("${program} operator raft autopilot state")).toMatch(/Failure Tolerance: +\d/u);
@@ -65,10 +74,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "the commands on the runbooks' p
     expect((await run("sealwatch status ${inputs.cluster}")).printed).toContain(leader.name);
     expect((await run("sealwatch doctor")).printed).toContain("token");
 
-    await printedBy("${program} operator raft snapshot save FILE.snap");
+    await saveOnce("FILE.snap");
     expect(await printedBy("sealwatch snapshot inspect FILE.snap")).toContain("intact");
     await printedBy("sealwatch snapshot inspect ${inputs.snapshot}");
-    await printedBy("${program} operator raft snapshot save NAME-manual.snap");
+    await saveOnce("NAME-manual.snap");
     expect(await printedBy("sealwatch snapshot inspect NAME-manual.snap")).toContain("intact");
 
     await printedBy("${program} write sys/quotas/rate-limit/high-latency path=MOUNT rate=RATE");
