@@ -133,7 +133,7 @@ function addServerCommands(program: Command, cli: Cli): void {
     .option("--upgrade-bin <path>", "Use this newer binary when you try the upgrade runbook. It needs --vault-bin")
     .option(
       "--port <number>",
-      "Serve the metrics and the web UI on this port. With 0, sealwatch picks a free port",
+      "Serve the demo's page, the web UI and the metrics on this port. With 0, sealwatch picks a free port",
       "9410",
     )
     .action(async (options: { tour: boolean; vaultBin?: string; upgradeBin?: string; port: string }) => {

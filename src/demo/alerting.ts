@@ -1,5 +1,6 @@
+import { hash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { demoRules, readSamples, type DemoRule, type FiringLabelSets, type PageSample } from "./demo-rules.ts";
+import { demoRules, firingOf, readSamples, type DemoRule, type FiringLabelSets, type PageSample } from "./demo-rules.ts";
 
 type AlertingOptions = {
   /** sealwatch's address. */
@@ -17,9 +18,11 @@ export type Alerting = AsyncDisposable & {
   readonly samples: () => readonly PageSample[];
 };
 
-/** The last notification for each alert in each cluster, and the last scrape. */
+type Alert = { readonly labels: FiringLabelSets[number]; readonly startsAt: string; readonly endsAt?: string };
+
 type AlertingState = {
-  readonly groups: Map<string, { readonly startsAt: string; readonly serialized: string }>;
+  /** The firing alerts of each rule and cluster, as last sent, by fingerprint. */
+  readonly groups: Map<string, ReadonlyMap<string, Alert>>;
   /** What each rule gave in the latest scrapes. */
   readonly results: Map<string, readonly string[]>;
   samples: readonly PageSample[];
@@ -61,16 +64,27 @@ async function poll(
   const clusters = new Set(known.samples.flatMap(({ labels }) => labels["vault_cluster"] ?? []));
   for (const rule of demoRules)
     for (const cluster of clusters) {
-      const firing = rule.firing(known.samples, earlier).filter((labels) => labels["vault_cluster"] === cluster);
-      const serialized = JSON.stringify(firing);
-      if (!isSteady(known, `${rule.alert} ${cluster}`, serialized)) continue;
-      const before = known.groups.get(`${rule.alert} ${cluster}`);
-      if (serialized === (before?.serialized ?? "[]")) continue;
-      const startsAt = before === undefined || before.serialized === "[]" ? new Date().toISOString() : before.startsAt;
-      const gone = firing.length === 0 ? (JSON.parse(before?.serialized ?? "[]") as FiringLabelSets) : [];
-      await notify({ address, token, signal }, payload({ rule, address: externalUrl, startsAt }, firing, gone));
-      known.groups.set(`${rule.alert} ${cluster}`, { startsAt, serialized });
+      const group = `${rule.alert} ${cluster}`;
+      const firing = firingOf(rule, known.samples, earlier).filter((labels) => labels["vault_cluster"] === cluster);
+      if (!isSteady(known, group, JSON.stringify(firing))) continue;
+      const before = known.groups.get(group) ?? new Map<string, Alert>();
+      const now = new Date().toISOString();
+      const current = new Map(
+        firing.map((labels) => {
+          const fingerprint = fingerprintOf(rule, labels);
+          return [fingerprint, before.get(fingerprint) ?? { labels, startsAt: now }];
+        }),
+      );
+      const resolved = [...before].flatMap(([key, alert]) => (current.has(key) ? [] : { ...alert, endsAt: now }));
+      if (resolved.length === 0 && current.size === before.size) continue;
+      const alerts = [...current.values(), ...resolved];
+      await notify({ address, token, signal }, payload({ rule, cluster, address: externalUrl }, alerts));
+      known.groups.set(group, current);
     }
+}
+
+function fingerprintOf({ alert }: DemoRule, labels: Alert["labels"]): string {
+  return hash("sha256", JSON.stringify([alert, labels])).slice(0, 16);
 }
 
 /** Records a result, and says whether the scrapes before had the same. */
@@ -94,46 +108,38 @@ async function notify(
   if (!response.ok) throw new Error(`the webhook answered ${response.status}`);
 }
 
-type AlertContext = { readonly rule: DemoRule; readonly address: string; readonly startsAt: string };
+type AlertContext = { readonly rule: DemoRule; readonly cluster: string; readonly address: string };
 
-/** Alertmanager's webhook payload, version 4. */
-function payload(about: AlertContext, firing: FiringLabelSets, gone: FiringLabelSets): unknown {
-  const alerts = [
-    ...firing.map((labels) => alertOf(about, labels, "firing")),
-    ...gone.map((labels) => alertOf(about, labels, "resolved")),
-  ];
-  const cluster = (firing[0] ?? gone[0])?.["vault_cluster"] ?? "";
+/** Alertmanager's webhook payload, version 4. An alert that has resolved is sent once, beside those that still fire. */
+function payload(about: AlertContext, alerts: readonly Alert[]): unknown {
+  const { cluster } = about;
   const groupLabels = { alertname: about.rule.alert, vault_cluster: cluster };
   return {
     version: "4",
     groupKey: `{}:{alertname="${about.rule.alert}", vault_cluster="${cluster}"}`,
     truncatedAlerts: 0,
-    status: firing.length > 0 ? "firing" : "resolved",
+    status: alerts.some(({ endsAt }) => endsAt === undefined) ? "firing" : "resolved",
     receiver: "sealwatch",
     groupLabels,
     commonLabels: groupLabels,
     commonAnnotations: {},
     externalURL: about.address,
-    alerts,
+    alerts: alerts.map((alert) => alertOf(about, alert)),
   };
 }
 
-function alertOf(
-  { rule, address, startsAt }: AlertContext,
-  labels: Readonly<Record<string, string>>,
-  status: "firing" | "resolved",
-): unknown {
+function alertOf({ rule, address }: AlertContext, { labels, startsAt, endsAt }: Alert): unknown {
   const query = new URLSearchParams({ cluster: labels["vault_cluster"] ?? "", node: labels["vault_node"] ?? "" });
   return {
-    status,
+    status: endsAt === undefined ? "firing" : "resolved",
     labels: { ...labels, alertname: rule.alert, severity: rule.severity, runbook: rule.runbook },
     annotations: {
       summary: rule.summary(labels),
       runbook_url: `${address}/runbooks/${rule.runbook}?${query.toString()}`,
     },
     startsAt,
-    endsAt: status === "resolved" ? new Date().toISOString() : "0001-01-01T00:00:00Z",
+    endsAt: endsAt ?? "0001-01-01T00:00:00Z",
     generatorURL: address,
-    fingerprint: `${rule.alert}-${labels["vault_node"] ?? "cluster"}`,
+    fingerprint: fingerprintOf(rule, labels),
   };
 }

@@ -14,25 +14,15 @@ export const CLUSTER = "prod";
 /** The second cluster is always simulated. It is for the faults that need a KMS or client load. */
 export const SECOND_CLUSTER = "payments";
 
-/** A simulated or real cluster, with the faults that the demo can inject. */
-export type DemoCluster = AsyncDisposable & {
-  readonly what: string;
-  readonly nodes: readonly (LogFiles & { readonly name: string; readonly address: string })[];
-  /** Empty without TLS. */
-  readonly caFile: string;
-  /** Has the given policy and no other permission. */
-  readonly token: string;
+/** What people do on the machines of a cluster. */
+export type Machines = {
   readonly threshold: number;
-  readonly leader: () => Promise<string>;
   readonly seal: (node: string) => Promise<void>;
   /** Enters a key share directly at the node, not through sealwatch. */
   readonly enterShare: (node: string, holder: number) => Promise<void>;
   readonly kill: (node: string) => Promise<void>;
-  /** The node comes back sealed; an empty one joins the cluster. Throws if it exits at startup. */
+  /** The node comes back sealed unless a KMS unseals it; an empty one joins the cluster. Throws if it exits at startup. */
   readonly start: (node: string) => Promise<void>;
-  /** Removes or restores the node's TLS key file. Without that file, the node exits at its next start. */
-  readonly setTlsKey: (node: string, exists: boolean) => Promise<void>;
-  readonly secret: SecretAccess;
   /** Installs the newer version, which runs from the node's next start. */
   readonly install: (node: string) => void;
   readonly newVersion: string;
@@ -41,9 +31,26 @@ export type DemoCluster = AsyncDisposable & {
   readonly cutOff: (node: string, isCut: boolean) => void;
   /** Kills the node and deletes its data. */
   readonly destroy: (node: string) => Promise<void>;
-  /** Node ids in raft's configuration, read from the cluster itself. */
-  readonly members: () => Promise<readonly string[]>;
+  /** Absent for real servers. */
+  readonly slowDisks?: (areSlow: boolean) => void;
 };
+
+/** A simulated or real cluster, with the faults that the demo can inject. */
+export type DemoCluster = AsyncDisposable &
+  Machines & {
+    readonly what: string;
+    readonly nodes: readonly (LogFiles & { readonly name: string; readonly address: string })[];
+    /** Empty without TLS. */
+    readonly caFile: string;
+    /** Has the given policy and no other permission. */
+    readonly token: string;
+    readonly leader: () => Promise<string>;
+    /** Removes or restores the node's TLS key file. Without that file, the node exits at its next start. */
+    readonly setTlsKey: (node: string, exists: boolean) => Promise<void>;
+    readonly secret: SecretAccess;
+    /** Node ids in raft's configuration, read from the cluster itself. */
+    readonly members: () => Promise<readonly string[]>;
+  };
 
 const NODES = 3;
 const SHARES = 3;
@@ -65,54 +72,54 @@ export async function startDemoSimulation(directory: string, policy: readonly Po
   const logsOf = (node: string): LogFiles => logFilesIn(join(directory, node));
   const nodes = cluster.nodes.map((node) => ({ ...node, ...createLogFiles(join(directory, node.name)) }));
   for (const node of nodes) logServerEvent(node, "started");
+  const [machines, keyless] = [simulateMachines(cluster, NEW_VERSION), new Set<string>()];
   return {
+    ...machines,
     what: "a simulated cluster of three nodes",
     nodes,
     caFile: "",
     token,
-    threshold: THRESHOLD,
     leader: async () => cluster.leader() ?? "",
     seal: async (node) => {
-      cluster.seal(node);
+      await machines.seal(node);
       logServerEvent(logsOf(node), "sealed");
     },
-    enterShare: async (node, holder) => cluster.unsealShare(node, cluster.unsealKeys[holder] ?? ""),
-    ...simulateMachines(cluster, logsOf),
+    start: async (node) => {
+      logServerEvent(logsOf(node), keyless.has(node) ? "no-tls-key" : "started");
+      if (keyless.has(node)) refuse(`cannot start ${node}: it exits without its TLS key; restore that first`);
+      await machines.start(node);
+    },
+    setTlsKey: async (node, exists) => void (exists ? keyless.delete(node) : keyless.add(node)),
     secret: simulateSecretAccess(() =>
       logsOf(cluster.leader() ?? refuse(`cannot use the secret: ${CLUSTER} has no leader; bring its nodes back first`)),
     ),
-    newVersion: NEW_VERSION,
-    freeze: (node, isFrozen) => (isFrozen ? cluster.freeze(node) : cluster.thaw(node)),
-    cutOff: cluster.sever,
     members: async () => await readMembers(nodes, cluster.leader() ?? "", cluster.rootToken),
     [Symbol.asyncDispose]: cluster.close,
   };
 }
 
-function simulateMachines(
-  cluster: SimulatedCluster,
-  logsOf: (node: string) => LogFiles,
-): Pick<DemoCluster, "kill" | "start" | "setTlsKey" | "install" | "destroy"> {
-  const [installed, keyless, empty] = [new Set<string>(), new Set<string>(), new Set<string>()];
+export function simulateMachines(cluster: SimulatedCluster, newVersion: string): Machines {
+  const [installed, empty] = [new Set<string>(), new Set<string>()];
   return {
+    threshold: THRESHOLD,
+    seal: async (node) => cluster.seal(node),
+    enterShare: async (node, holder) => cluster.unsealShare(node, cluster.unsealKeys[holder] ?? ""),
     kill: cluster.stop,
     start: async (node) => {
-      logServerEvent(logsOf(node), keyless.has(node) ? "no-tls-key" : "started");
-      if (keyless.has(node)) refuse(`cannot start ${node}: it exits without its TLS key; restore that first`);
-      if (installed.has(node)) cluster.setVersion(node, NEW_VERSION);
+      if (installed.has(node)) cluster.setVersion(node, newVersion);
       await cluster.start(node);
       if (empty.delete(node)) cluster.rejoin(node);
     },
-    setTlsKey: async (node, exists) => {
-      if (exists) keyless.delete(node);
-      else keyless.add(node);
-    },
     install: (node) => void installed.add(node),
+    newVersion,
+    freeze: (node, isFrozen) => (isFrozen ? cluster.freeze(node) : cluster.thaw(node)),
+    cutOff: cluster.sever,
     destroy: async (node) => {
       await cluster.stop(node);
       cluster.removeData(node);
       empty.add(node);
     },
+    slowDisks: (areSlow) => cluster.setSlowness(areSlow ? "disks" : "none"),
   };
 }
 
@@ -125,22 +132,6 @@ export async function loseTlsKey(cluster: DemoCluster, node: string): Promise<vo
 
 function refuse(message: string): never {
   throw new FailureError({ reason: "refused", retryable: false, message });
-}
-
-/** `token` gets the given policy and no other permission. */
-export async function startSecondCluster(policy: readonly PolicyRule[], token: string): Promise<SimulatedCluster> {
-  const names = ["pay-0", "pay-1", "pay-2"];
-  const cluster = await startSimulatedCluster({
-    clock: systemClock,
-    names,
-    clusterName: SECOND_CLUSTER,
-    product: "vault",
-    version: "2.2.0",
-    sealType: "awskms",
-  });
-  cluster.policy(token, policy);
-  cluster.setLeases({ total: 1200, irrevocable: {} });
-  return cluster;
 }
 
 /** Three real nodes of the given binary, with raft, TLS and a Shamir seal. */

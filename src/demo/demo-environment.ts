@@ -15,20 +15,19 @@ import type { Logger } from "../lib/logger.ts";
 import { builtinRunbooks } from "../runbook/catalog/layout.ts";
 import { mergePolicy, type PolicyRule } from "../vocabulary/vault-policy.ts";
 import { snapshotArchive } from "../sandbox/vault/routes/raft.ts";
-import type { SimulatedCluster } from "../sandbox/vault/simulated-cluster.ts";
 import { startAlerting } from "./alerting.ts";
 import {
   CLUSTER,
   SECOND_CLUSTER,
   startDemoOpenBao,
   startDemoSimulation,
-  startSecondCluster,
   type DemoCluster,
 } from "./demo-cluster.ts";
 import { createDemoDirectory } from "./demo-directory.ts";
 import { createFaults } from "./faults.ts";
 import { PERSON_HEADER, startPageServer, WEB_PATH } from "./page-server.ts";
 import { readPageState } from "./page-state.ts";
+import { startSecondCluster, type SecondCluster } from "./second-cluster.ts";
 import { startDemoSlack, type DemoSlack } from "./slack/stand-in.ts";
 
 export const PEOPLE = { alice: "U0ALICE", bob: "U0BOB", carol: "U0CAROL", dave: "U0DAVE" } as const;
@@ -46,6 +45,7 @@ export type DemoEnvironment = AsyncDisposable & {
 type DemoSetup = {
   readonly vaultBin: string | undefined;
   readonly upgradeBin?: string | undefined;
+  /** The port of the page; 0 for a free one. */
   readonly port: number;
   readonly logger: Logger;
 };
@@ -54,6 +54,8 @@ type DemoSetup = {
 export async function startDemoEnvironment(options: DemoSetup): Promise<DemoEnvironment> {
   const cleanup = createCleanup();
   try {
+    const page = await startPageServer(options.port);
+    cleanup.add(async () => await page[Symbol.asyncDispose]());
     const directory = createDemoDirectory();
     cleanup.add(directory.remove);
     const policy = await fullPolicy();
@@ -72,18 +74,15 @@ export async function startDemoEnvironment(options: DemoSetup): Promise<DemoEnvi
       SIGN_IN: randomUUID(),
     };
     const second = await startSecondCluster(policy, cluster.token);
-    cleanup.add(second.close);
+    cleanup.add(async () => await second[Symbol.asyncDispose]());
     const slack = await startChat(secrets);
     cleanup.add(async () => await slack[Symbol.asyncDispose]());
-    const page = await startPageServer();
-    cleanup.add(async () => await page[Symbol.asyncDispose]());
     const externalUrl = page.address + WEB_PATH;
     const configFile = await writeConfig({
       directory: directory.path,
       cluster,
       second,
       slack,
-      port: options.port,
       externalUrl,
     });
     const loading = await loadConfig({ file: configFile, env: secrets });
@@ -131,9 +130,8 @@ async function fullPolicy(): Promise<readonly PolicyRule[]> {
 type DemoConfigInputs = {
   readonly directory: string;
   readonly cluster: DemoCluster;
-  readonly second: SimulatedCluster;
+  readonly second: SecondCluster;
   readonly slack: DemoSlack;
-  readonly port: number;
   readonly externalUrl: string;
 };
 
@@ -158,7 +156,6 @@ async function writeConfig({
   cluster,
   second,
   slack,
-  port,
   externalUrl,
 }: DemoConfigInputs): Promise<string> {
   const file = join(directory, "sealwatch.yaml");
@@ -169,7 +166,7 @@ async function writeConfig({
     auditLog: { file: auditFile },
   }));
   const config = {
-    listen: `127.0.0.1:${port}`,
+    listen: "127.0.0.1:0",
     store: { path: join(directory, "sealwatch.db") },
     clusters: [
       {
@@ -179,7 +176,7 @@ async function writeConfig({
       await clusterEntry(
         directory,
         SECOND_CLUSTER,
-        second.nodes.map(({ name, address }) => ({ name, address })),
+        second.nodes,
       ),
     ],
     exporter: { readInterval: "0s" },

@@ -101,6 +101,14 @@ export const demoRules: readonly DemoRule[] = [
   },
 ];
 
+/** As in the shipped rules, a node that a run has taken down on purpose raises no alert of its own. */
+export function firingOf(rule: DemoRule, samples: readonly PageSample[], earlier?: readonly PageSample[]): FiringLabelSets {
+  const planned = labelsOf(samples, "sealwatch_maintenance_end_timestamp_seconds", () => true);
+  const isPlanned = ({ vault_cluster: cluster, vault_node: node }: FiringLabelSets[number]): boolean =>
+    node !== undefined && planned.some((each) => each["vault_cluster"] === cluster && each["vault_node"] === node);
+  return rule.firing(samples, earlier).filter((labels) => !isPlanned(labels));
+}
+
 function clustersWith(samples: readonly PageSample[], name: string): FiringLabelSets {
   return labelsOf(samples, "sealwatch_problem", (value) => value === 1)
     .filter(({ problem }) => problem === name)

@@ -1,7 +1,7 @@
 import { utimes } from "node:fs/promises";
 import { systemClock } from "../app/system.ts";
-import type { SimulatedCluster } from "../sandbox/vault/simulated-cluster.ts";
-import { CLUSTER, loseTlsKey, SECOND_CLUSTER, type DemoCluster } from "./demo-cluster.ts";
+import { CLUSTER, loseTlsKey, SECOND_CLUSTER, type DemoCluster, type Machines } from "./demo-cluster.ts";
+import type { SecondCluster } from "./second-cluster.ts";
 
 /** A button of the demo's page. With `undo` it is a switch; without `node` it is about the whole cluster. */
 type Fault = {
@@ -9,8 +9,8 @@ type Fault = {
   readonly node?: string;
   readonly name: string;
   readonly make: () => Promise<void> | void;
-  /** The name of the same node's switch that it turns on as well. */
-  readonly implies?: string;
+  /** The same node's switches that it turns on or off as well, by name. */
+  readonly implies?: Readonly<Record<string, boolean>>;
   readonly undo?: { readonly name: string; readonly make: () => Promise<void> | void };
 };
 
@@ -26,11 +26,19 @@ export type Faults = {
   readonly press: (id: number) => Promise<void>;
 };
 
-type Targets = { readonly cluster: DemoCluster; readonly second: SimulatedCluster; readonly backupFile: string };
+type Targets = { readonly cluster: DemoCluster; readonly second: SecondCluster; readonly backupFile: string };
 
 export function createFaults(targets: Targets): Faults {
-  const all = [
-    ...targets.cluster.nodes.flatMap(({ name }) => nodeFaults(targets.cluster, name)),
+  const { cluster: first, second } = targets;
+  const all: readonly Fault[] = [
+    ...first.nodes.flatMap(({ name: node }) =>
+      [...shamirFaults(first, node), ...nodeFaults(first, node)].map((fault) => ({ ...fault, cluster: CLUSTER, node })),
+    ),
+    ...second.nodes.flatMap(({ name: node }) =>
+      nodeFaults(second, node).map((fault) => ({ ...fault, cluster: SECOND_CLUSTER, node })),
+    ),
+    ...diskFaults(first, CLUSTER),
+    ...diskFaults(second, SECOND_CLUSTER),
     ...clusterFaults(targets),
   ];
   const on = new Set<number>();
@@ -46,29 +54,40 @@ export function createFaults(targets: Targets): Faults {
     press: async (id) => {
       const fault = all[id];
       await (on.has(id) ? fault?.undo : fault)?.make();
-      if (!on.has(id) && fault?.implies !== undefined)
-        on.add(all.findIndex(({ node, name }) => node === fault.node && name === fault.implies));
+      for (const [other, { node, name }] of all.entries()) {
+        const isOn = node === fault?.node && !on.has(id) ? fault?.implies?.[name] : undefined;
+        if (isOn === true) on.add(other);
+        if (isOn === false) on.delete(other);
+      }
       if (!on.delete(id) && fault?.undo !== undefined) on.add(id);
     },
   };
 }
 
-function nodeFaults(cluster: DemoCluster, node: string): readonly Fault[] {
+type NodeFault = Omit<Fault, "cluster" | "node">;
+
+const KILLS = { Kill: true, Freeze: false };
+
+/** Only the first cluster has key shares and server logs. */
+function shamirFaults(cluster: DemoCluster, node: string): readonly NodeFault[] {
   let shares = 0;
-  const faults: readonly Omit<Fault, "cluster" | "node">[] = [
-    { name: "Seal", make: async () => await cluster.seal(node) },
+  return [
     { name: "Enter a share", make: async () => await cluster.enterShare(node, shares++ % cluster.threshold) },
     {
-      name: "Kill",
-      make: async () => await cluster.kill(node),
-      undo: { name: "Start", make: async () => await cluster.start(node) },
-    },
-    {
       name: "Lose TLS key",
-      implies: "Kill",
+      implies: KILLS,
       make: async () => await loseTlsKey(cluster, node),
       undo: { name: "Restore TLS key", make: async () => await cluster.setTlsKey(node, true) },
     },
+  ];
+}
+
+function nodeFaults(cluster: Machines, node: string): readonly NodeFault[] {
+  const [kill, start] = [async () => await cluster.kill(node), async () => await cluster.start(node)];
+  return [
+    { name: "Seal", make: async () => await cluster.seal(node) },
+    { name: "Kill", implies: { Freeze: false }, make: kill, undo: { name: "Start", make: start } },
+    { name: "Restart", implies: { Kill: false, Freeze: false }, make: async () => await kill().then(start) },
     {
       name: "Freeze",
       make: () => cluster.freeze(node, true),
@@ -80,9 +99,13 @@ function nodeFaults(cluster: DemoCluster, node: string): readonly Fault[] {
       undo: { name: "Reconnect", make: () => cluster.cutOff(node, false) },
     },
     { name: `Install ${cluster.newVersion}`, make: () => cluster.install(node) },
-    { name: "Destroy", implies: "Kill", make: async () => await cluster.destroy(node) },
+    { name: "Destroy", implies: KILLS, make: async () => await cluster.destroy(node) },
   ];
-  return faults.map((fault) => ({ ...fault, cluster: CLUSTER, node }));
+}
+
+function diskFaults({ slowDisks }: Machines, cluster: string): readonly Fault[] {
+  if (slowDisks === undefined) return [];
+  return [{ cluster, name: "Slow disk", make: () => slowDisks(true), undo: { name: "Fast disk", make: () => slowDisks(false) } }];
 }
 
 const WEEK_MS = 7 * 86_400_000;
@@ -92,7 +115,6 @@ function clusterFaults({ cluster, second, backupFile }: Targets): readonly Fault
     const at = new Date(systemClock.now() - milliseconds);
     await utimes(backupFile, at, at);
   };
-  const leases = (total: number): void => second.setLeases({ total, irrevocable: {} });
   return [
     {
       cluster: CLUSTER,
@@ -115,14 +137,9 @@ function clusterFaults({ cluster, second, backupFile }: Targets): readonly Fault
     {
       cluster: SECOND_CLUSTER,
       name: "Flood of leases",
-      make: () => leases(180_000),
-      undo: { name: "Few leases", make: () => leases(1200) },
+      make: () => second.flood(true),
+      undo: { name: "Stop the flood", make: () => second.flood(false) },
     },
-    {
-      cluster: SECOND_CLUSTER,
-      name: "Slow disk",
-      make: () => second.setSlowness("disks"),
-      undo: { name: "Fast disk", make: () => second.setSlowness("none") },
-    },
+    { cluster: SECOND_CLUSTER, name: "Expire the leases", make: second.expireLeases },
   ];
 }

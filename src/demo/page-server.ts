@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { createServer, request as httpRequest, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { toFailure } from "../lib/failure.ts";
+import { FailureError, toFailure } from "../lib/failure.ts";
 import { programFile } from "../lib/package/files.ts";
 import type { Faults } from "./faults.ts";
 
@@ -28,20 +28,28 @@ export const WEB_PATH = "/web";
 export const PERSON_HEADER = "X-Demo-Person";
 
 /**
- * The demo's one address: its page at `/demo/`, the stand-in for Slack at `/`, and sealwatch's pages at `/web`. For
- * those it acts as the proxy that signs people in, as the person who is chosen on the page.
+ * The demo's one address: its page at `/demo/`, the stand-in for Slack at `/`, sealwatch's `/metrics`, and its pages at `/web`. For
+ * those pages it acts as the proxy that signs people in, as the person who is chosen on the page.
  */
-export async function startPageServer(): Promise<PageServer> {
+export async function startPageServer(port: number): Promise<PageServer> {
   let backends: PageBackends | undefined;
   const server = createServer((request, response) => {
-    if (!isLocal(request)) send(response, 403, "the demo is for browsers on this machine");
+    const { headers, socket, url = "/" } = request;
+    // sealwatch signs people in at one address only.
+    if (headers.host === `localhost:${socket.localPort}` && url.startsWith("/"))
+      response.writeHead(307, { location: `http://127.0.0.1:${socket.localPort}${url}` }).end();
+    else if (!isLocal(request)) send(response, 403, "the demo is for browsers on this machine");
     else if (backends === undefined) send(response, 503, "the demo is starting");
     else
       void handleRequest(backends, request, response).catch((error: unknown) =>
         send(response, 409, toFailure(error).message),
       );
   });
-  await once(server.listen(0, "127.0.0.1"), "listening");
+  await once(server.listen(port, "127.0.0.1"), "listening").catch((error: NodeJS.ErrnoException) => {
+    const why = error.code === "EADDRINUSE" ? "another program uses it" : error.message;
+    const message = `cannot serve the demo on port ${port}: ${why}; choose another with --port`;
+    throw new FailureError({ reason: "refused", retryable: false, message }, { cause: error });
+  });
   return {
     address: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     show: (given) => void (backends = given),
@@ -74,6 +82,9 @@ async function handleRequest(
   const { pathname, searchParams } = new URL(request.url ?? "/", "http://demo");
   const [file, type] = FILES.get(pathname) ?? [];
   if (file !== undefined) send(response, 200, await readFile(programFile(`demo/page/${file}`), "utf8"), type);
+  // The chat's address always names a person.
+  else if (request.url === "/") response.writeHead(307, { location: "/demo/" }).end();
+  else if (pathname === "/metrics") forward(request, response, backends.sealwatchAddress);
   else if (pathname === "/demo/state")
     send(
       response,

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { createLogger } from "../../app/logger.ts";
 import { CLUSTER } from "../../demo/demo-cluster.ts";
 import { startDemoEnvironment, type DemoEnvironment } from "../../demo/demo-environment.ts";
+import { WEB_PATH } from "../../demo/page-server.ts";
 import { runTour } from "../../demo/tour.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { within } from "../../slack/timing.ts";
@@ -67,9 +68,10 @@ async function stop(io: Io, environment: DemoEnvironment): Promise<void> {
     io.err(`sealwatch demo: not everything has stopped after ${formatDuration(STOP_MS)}; exiting now`);
 }
 
-function printAddresses(io: Io, { app, slack, cluster }: DemoEnvironment): void {
-  io.out(`metrics: ${app.address}/metrics`);
-  io.out(`web: ${app.address}/`);
+function printAddresses(io: Io, { pageUrl, slack, cluster }: DemoEnvironment): void {
+  const { origin } = new URL(pageUrl);
+  io.out(`metrics: ${origin}/metrics`);
+  io.out(`web: ${origin}${WEB_PATH}/`);
   io.out(`slack: ${slack.pageUrl}`);
   io.out(`vault: ${cluster.what}, ${cluster.nodes.map(({ name, address }) => `${name} ${address}`).join(", ")}`);
 }

@@ -49,10 +49,10 @@ async function press(id) {
 }
 
 function renderButtons(buttons) {
-  return buttons.map(({ id, node, name, isOn }) =>
+  return buttons.map(({ id, cluster, node, name, isOn }) =>
     element(
       "button",
-      { className: isOn ? "on" : "", ariaLabel: node ? `${name}: ${node}` : name, onclick: () => press(id) },
+      { className: isOn ? "on" : "", ariaLabel: `${name}: ${node ?? cluster}`, onclick: () => press(id) },
       name,
     ),
   );
@@ -107,11 +107,11 @@ function renderCluster(cluster, state) {
     .filter((node) => node.cluster === cluster)
     .map(({ name, state: status }) =>
       element(
-        buttons.has(name) ? "div" : "span",
-        { className: buttons.has(name) ? "node" : "" },
+        "div",
+        { className: "node" },
         element("b", {}, name),
         element("span", { className: `chip ${status}` }, status),
-        element(buttons.has(name) ? "div" : "span", {}, ...renderButtons(buttons.get(name) ?? [])),
+        element("div", {}, ...renderButtons(buttons.get(name) ?? [])),
       ),
     );
   const metrics = state.metrics.filter(({ labels }) => labels.vault_cluster === cluster).map(renderMetric);

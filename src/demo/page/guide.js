@@ -1,7 +1,7 @@
 /* The position in the chosen tour. It survives a reload. */
 import { PREPARE, TOURS } from "./tours.js";
 
-const END = "That was the tour. Its alerts and runs are one incident, with a timeline and a drafted post-mortem.";
+const END = "That was the tour. Its alerts and runs have one timeline, and an incident also has a drafted post-mortem.";
 
 let position = JSON.parse(sessionStorage.getItem("tour")) ?? { tour: Object.keys(TOURS)[0], reached: 0 };
 

@@ -16,6 +16,8 @@ const button = (name, nodeState) => (state) =>
     (each) => each.name === name && (nodeState === undefined || each.node === nodeIn(state, nodeState)),
   );
 
+const ofPayments = (name) => (state) => state.buttons.find((each) => each.cluster === "payments" && each.name === name);
+
 const share = button("Enter a share", "sealed");
 
 /** The next button that brings prod back to health. A node is started only when its other faults are gone. */
@@ -23,6 +25,8 @@ function repair(state) {
   const faults = state.buttons.filter(({ cluster, isOn }) => cluster === "prod" && isOn);
   return faults.find(({ name }) => name !== "Start") ?? faults[0] ?? share(state);
 }
+
+const start = (runbook, text) => ({ text: `${text} Type /vault ${runbook} prod in the channel, and start the run.`, isOver: started(runbook) });
 
 /** Comes before every tour. */
 export const PREPARE = {
@@ -74,6 +78,56 @@ export const TOURS = {
     {
       text: "sealwatch checked the facts again, made the call and saw its effect. Press Finish without it.",
       isOver: resolved("lost-peer"),
+    },
+  ],
+  "No leader": [
+    {
+      text: "The active node of prod crashes. A standby takes over by itself.",
+      button: button("Kill", "active"),
+      isOver: fires("VaultQuorumAtRisk"),
+    },
+    {
+      text: "The other standby crashes too, so one node of three cannot stay active.",
+      button: button("Kill", "standby"),
+      isOver: fires("VaultNoActiveNode"),
+    },
+    { text: "Press Open runbook on the card of VaultNoActiveNode, then open its thread.", isOver: started("no-leader") },
+    {
+      text: "Answer that the nodes can come back. Then start them and enter their shares, as the run asks.",
+      button: repair,
+      isOver: resolved("no-leader"),
+    },
+  ],
+  "Slow requests": [
+    {
+      text: "The disks of payments run out of burst credits.",
+      button: ofPayments("Slow disk"),
+      isOver: fires("VaultRaftCommitsSlow"),
+    },
+    { text: "Press Open runbook on the alert's card, then open its thread.", isOver: started("high-latency") },
+    {
+      text: "The run measures for five seconds, and names the disks. Then repair them. It ends after three fast measurements.",
+      button: ofPayments("Fast disk"),
+      isOver: resolved("high-latency"),
+    },
+  ],
+  "An emergency seal": [
+    start("emergency-seal", "A root token of prod has leaked."),
+    {
+      text: "In the thread, choose Seal the cluster, and confirm the tasks. Then approve as bob and as carol. If the run asks you to stop a node, press Kill on that node.",
+      isOver: (state) => nodeIn(state, "active") === undefined && nodeIn(state, "standby") === undefined,
+    },
+    start("reopen-after-seal", "The run watches that no node opens again. Now the leak is closed, so close the thread."),
+    {
+      text: "Follow the new thread as alice. The demo has no attacker and no firewall, so confirm those tasks. Enter shares at a node only when the run names that node.",
+      isOver: resolved("reopen-after-seal"),
+    },
+  ],
+  "An upgrade": [
+    start("upgrade", "Upgrade prod to the version that its Install buttons name."),
+    {
+      text: "Follow the thread, and approve as bob when it asks. The buttons of a node stand for the commands: Kill stops it, Install and Start bring it back, and two shares unseal it. No alert fires meanwhile.",
+      isOver: resolved("upgrade"),
     },
   ],
   "A second failure in a run": [

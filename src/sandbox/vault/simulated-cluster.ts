@@ -42,6 +42,8 @@ export type SimulatedCluster = AsyncDisposable &
     readonly policy: TokenAccess["grant"];
     /** Creates, seals, locks or opens a namespace, such as `team/sub`. */
     readonly setNamespace: (name: string, to: NamespaceState["state"]) => void;
+    /** The leases that have not been revoked. */
+    readonly leases: () => SimulatedClusterState["leases"];
     readonly logins: Logins;
     readonly makeRootToken: (step: RootTokenStep) => void;
     readonly close: () => Promise<void>;
@@ -132,6 +134,7 @@ export async function startSimulatedCluster(options: SimulationOptions): Promise
     ...createControls(simulation),
     policy: simulation.access.grant,
     setNamespace: (name, to) => setNamespace(state, name, to),
+    leases: () => state.leases,
     logins: simulation.access.logins,
     makeRootToken: (step) => takeRootTokenStep(state, simulation.access, step),
     failNext: simulation.faults.failNext,

@@ -30,7 +30,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "a deleted audit log", (product)
       await waitFor(
         `sealwatch_audit_log_readable ${value}`,
         async () => {
-          const page = await (await fetch(`${fixture.app.address}/metrics`)).text();
+          const page = await fixture.scrape();
           return new RegExp(`^sealwatch_audit_log_readable\\{.*\\} ${value}$`, "mu").exec(page) ?? undefined;
         },
         { timeoutMs: 30_000 },

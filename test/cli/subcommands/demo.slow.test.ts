@@ -135,11 +135,14 @@ describe("sealwatch demo", () => {
     ];
     expect(out.slice(0, 3)).toEqual([
       expect.stringMatching(/^metrics: http:\/\/127\.0\.0\.1:\d+\/metrics$/u),
-      expect.stringMatching(/^web: http:\/\/127\.0\.0\.1:\d+\/$/u),
+      expect.stringMatching(/^web: http:\/\/127\.0\.0\.1:\d+\/web\/$/u),
       expect.stringMatching(/^slack: http:\/\/127\.0\.0\.1:\d+\//u),
     ]);
     const page = await fetch(metrics ?? "");
     expect(await page.text()).toContain("sealwatch_node_up");
+    const { port } = new URL(metrics ?? "");
+    expect((await fetch(`http://localhost:${port}/`)).url).toBe(`http://127.0.0.1:${port}/demo/`);
+    expect(await call(["demo", "--port", port])).toMatchObject({ code: 1, err: expect.stringContaining("--port") });
     interrupted.abort();
     expect(await code).toBe(0);
     await expect(fetch(metrics ?? "")).rejects.toThrow("fetch failed");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { rulesOf, shippedRuleFiles } from "../../../src/alerting/rule-files.ts";
-import { demoRules, readSamples } from "../../../src/demo/demo-rules.ts";
+import { demoRules, firingOf, readSamples } from "../../../src/demo/demo-rules.ts";
 
 const at = (node: string) => `{vault_cluster="prod",vault_node="${node}"}`;
 const lost = [
@@ -10,6 +10,7 @@ const lost = [
   `sealwatch_raft_peer_healthy${at("vault-0")} 1`,
   `sealwatch_raft_peer_healthy${at("vault-2")} 0`,
 ];
+const PLANNED = `sealwatch_maintenance_end_timestamp_seconds${at("vault-2")} 1800000000`;
 const without = (part: string, instead: string) => lost.map((line) => (line.startsWith(part) ? instead : line));
 
 const cases: readonly { name: string; alert: string; page: readonly string[]; nodes: readonly string[] }[] = [
@@ -19,6 +20,13 @@ const cases: readonly { name: string; alert: string; page: readonly string[]; no
     page: [`sealwatch_node_sealed${at("vault-0")} 0`, `sealwatch_node_sealed${at("vault-1")} 1`],
     nodes: ["vault-1"],
   },
+  {
+    name: "a second sealed node, and not the one that a run has taken down",
+    alert: "VaultNodeSealed",
+    page: [`sealwatch_node_sealed${at("vault-1")} 1`, `sealwatch_node_sealed${at("vault-2")} 1`, PLANNED],
+    nodes: ["vault-1"],
+  },
+  { name: "no voter that a run has taken down", alert: "VaultQuorumAtRisk", page: [...lost, PLANNED], nodes: [] },
   { name: "no node when none is seen", alert: "VaultNodeSealed", page: [], nodes: [] },
   { name: "a lost voter without margin", alert: "VaultQuorumAtRisk", page: lost, nodes: ["vault-2"] },
   {
@@ -61,7 +69,7 @@ const cases: readonly { name: string; alert: string; page: readonly string[]; no
 
 describe("demoRules", () => {
   it.each(cases)("$alert fires for $name", ({ alert, page, nodes }) => {
-    const firing = ruleOf(alert).firing(readSamples(page.join("\n")));
+    const firing = firingOf(ruleOf(alert), readSamples(page.join("\n")));
     expect(firing.map((labels) => labels["vault_node"])).toEqual(nodes);
   });
 

@@ -117,6 +117,24 @@ describe("startAlerting", () => {
     expect((await waitForNotifications(3)).payload.status).toBe("firing");
   });
 
+  it("gives each alert of a group its own start, and resolves one while the other fires", async () => {
+    page = sealed("vault-1", 1);
+    begin();
+    await waitForNotifications(1);
+    page = sealed("vault-1", 1) + sealed("vault-2", 1);
+    const [first, second] = (await waitForNotifications(2)).payload.alerts;
+    page = sealed("vault-2", 1);
+    const { payload } = await waitForNotifications(3);
+    page = sealed("vault-2", 0);
+
+    expect(first.startsAt).not.toEqual(second.startsAt);
+    expect(payload).toMatchObject({
+      status: "firing",
+      alerts: [second, { fingerprint: first.fingerprint, startsAt: first.startsAt, status: "resolved" }],
+    });
+    expect((await waitForNotifications(4)).payload.alerts).toMatchObject([{ fingerprint: second.fingerprint }]);
+  });
+
   it("resends a notification that the webhook refused", async () => {
     status = 503;
     page = sealed("vault-1", 1);

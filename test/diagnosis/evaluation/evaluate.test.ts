@@ -69,7 +69,7 @@ describe("evaluating a cluster", () => {
 });
 
 it("prints no line twice for a problem whose sentence does not name its nodes", () => {
-  const problem = { ...newProblem({}), says: "{cluster} is odd.", find: () => [{ node: "vault-0" }, { node: "vault-1" }] };
+  const problem = { ...limps, says: "{cluster} is odd.", find: () => [{ node: "vault-0" }, { node: "vault-1" }] };
 
   expect(evaluateSketch({}, { problem }).problems.map(({ detail }) => detail)).toEqual([
     expect.stringContaining("vault-0"),

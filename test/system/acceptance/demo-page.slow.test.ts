@@ -70,14 +70,15 @@ describeWith(["chromium"], "the demo's page", () => {
     const incidents = [
       ["Stale backup", "VaultBackupStale", "New backup"],
       ["KMS gone", "VaultKmsUnavailable", "KMS back"],
-      ["Flood of leases", "VaultLeasesMany", "Few leases"],
-      ["Slow disk", "VaultRaftCommitsSlow", "Fast disk"],
+      ["Flood of leases", "VaultLeasesMany", "Stop the flood"],
+      ["Slow disk: payments", "VaultRaftCommitsSlow", "Fast disk"],
     ] as const;
     const alerts = page.locator("#alerts");
 
     for (const [fault] of incidents) await page.getByRole("button", { name: fault }).click();
     for (const [, alert] of incidents) await alerts.getByText(alert).waitFor();
     for (const [, , repair] of incidents) await page.getByRole("button", { name: repair }).click();
+    await page.getByRole("button", { name: "Expire the leases" }).click();
     await alerts.getByText("None fires").waitFor();
 
     expect(faults).toEqual([]);
@@ -100,7 +101,7 @@ describeWith(["chromium"], "the demo's page", () => {
 
   it("brings a killed node back sealed", async () => {
     await page.getByRole("button", { name: "Kill: vault-0" }).click();
-    await page.getByRole("button", { name: "Start: vault-0" }).click();
+    await page.getByRole("button", { name: "Start: vault-0", exact: true }).click();
 
     await page.locator("#alerts").getByText("VaultNodeSealed: vault-0").waitFor();
 

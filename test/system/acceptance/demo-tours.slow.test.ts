@@ -90,7 +90,7 @@ describeWith(["chromium"], "the demo's guide", () => {
 
   it("first replaces a destroyed node, and then leads through a deleted secret", async () => {
     await press("Destroy: vault-2");
-    await page.getByRole("button", { name: "Start: vault-2" }).waitFor();
+    await page.getByRole("button", { name: "Start: vault-2", exact: true }).waitFor();
     await press("A client fails after a write");
     await demo.pressMarked("Start");
     await unseal();

@@ -31,7 +31,7 @@ function showConfirmation({ title, text, confirm, deny, style }, context, then) 
     "modal confirm",
     element("h2", "", plainText(title.text)),
     element("div", "modal-body text", renderText(text, context.names)),
-    element("div", "modal-buttons", button("button", plainText(deny.text), close), yes),
+    element("div", "modal-buttons", button("button dismiss", plainText(deny.text), close), yes),
   );
   dialog.role = "alertdialog";
   const shade = element("div", "shade", dialog);

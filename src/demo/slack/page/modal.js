@@ -23,7 +23,7 @@ function modalNode(held, shell) {
   const context = shell.contextOf(held.id, held.errors);
   const close = () => void shell.act({ act: "close", view: held.id });
   const head = element("header", "modal-head", element("h2", "", plainText(view.title.text)));
-  const cross = button("close-modal", "×", close);
+  const cross = button("close-modal dismiss", "×", close);
   cross.ariaLabel = "Close";
   head.append(cross);
   const buttons = element("div", "modal-buttons", button("button", plainText(view.close?.text ?? "Cancel"), close));

@@ -169,6 +169,10 @@ byId("close-thread").addEventListener("click", () => {
   renderThread();
 });
 byId("open-side").addEventListener("click", () => document.body.classList.toggle("side-open"));
+// As in Slack, Escape closes the topmost form or confirmation.
+document.addEventListener("keydown", ({ key }) => {
+  if (key === "Escape") [...document.querySelectorAll(".modal .dismiss")].at(-1)?.click();
+});
 for (const hint of HINTS)
   byId("hints").append(
     button("hint-button", hint, () => {
