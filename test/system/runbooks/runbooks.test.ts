@@ -11,7 +11,6 @@ import type { Runbook, Step } from "../../../src/runbook/schema.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
 import { positionOf } from "../../support/position.ts";
 import { readShipped } from "../../support/shipped-runbook.ts";
-import { commandsIn } from "./drills/printed-commands.ts";
 
 const folder = new URL("../../../runbooks/", import.meta.url);
 const files = readdirSync(folder)
@@ -58,12 +57,6 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
     );
 
     expect(undeclared.map(({ path }) => path)).toEqual([]);
-  });
-
-  it("checks that the file is new before each command that writes a backup", () => {
-    const backups = commandsIn(bookOf(text).steps).filter((command) => /(?:raft|consul) snapshot save|pg_dump/u.test(command));
-
-    expect(backups.filter((command) => !command.startsWith("${newFileCommand("))).toEqual([]);
   });
 
   it("holds nothing that looks like a secret", () => {

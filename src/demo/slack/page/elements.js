@@ -16,7 +16,9 @@ export function renderElement(part, context) {
 function buttonNode(part, context) {
   const click = () => context.act({ act: "click", actionId: part.action_id, value: part.value });
   const onClick = part.confirm ? () => showConfirmation(part.confirm, context, click) : click;
-  return button(`button ${part.style ?? ""}`, plainText(part.text.text), onClick);
+  const node = button(`button ${part.style ?? ""}`, plainText(part.text.text), onClick);
+  node.dataset.action = part.action_id;
+  return node;
 }
 
 /** Slack's confirmation dialog. */
