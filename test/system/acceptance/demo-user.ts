@@ -77,7 +77,7 @@ export function demoUser({ app, cluster: prod }: DemoEnvironment, page: Page) {
     else if (phase.name === "asking") {
       const button = inThread(ACTIONS.choose, ACTIONS.answer).filter({ hasText: ANSWERS[id] ?? "" }).first();
       const hasForm = (await button.getAttribute("data-action")) === ACTIONS.answer;
-      await click(button, hasForm ? (question?.phrase ?? (id === "why" ? "a leaked token" : "")) : undefined);
+      await click(button, hasForm ? (question?.phrase ?? (id === "reason" ? "a leaked token" : "")) : undefined);
     } else if (phase.name === "manual") {
       await runCommands(run, phase);
       if (phase.watch === undefined) await click(inThread(ACTIONS.manualDone).last());
