@@ -122,7 +122,9 @@ names:
   ports: steps.ports
   remembered_addresses: steps.?next.?cluster_addresses.orValue([])
   # Without a leader, Vault reports only the address of the last one.
-  cluster_addresses: "remembered_addresses.size() > 0 || ports.unknown_names.size() > 0 ? remembered_addresses : ports.ports.map(port, port.address)"
+  cluster_addresses: >-
+    remembered_addresses.size() == 0 && has(ports) && ports.unknown_names.size() == 0
+    ? ports.ports.map(port, port.address) : remembered_addresses
   host: steps.host
   unreported_hosts: host.untold_names + host.disk_unknown_names + host.cpu_unknown_names + host.memory_unknown_names
   only_leader_is_short: has(host) && host.alone_name == steps.now.node

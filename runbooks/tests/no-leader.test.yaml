@@ -550,8 +550,8 @@ tests:
         - kubectl exec -it -n vault vault-2 -- bao operator unseal
         - kubectl exec -it -n vault vault-0 -- bao status
         - >-
-          (umask 077 && tar -C RAFT_PATH --exclude='./old-*' -czpf /OTHER_DISK/NODE_NAME-raft.tar.gz.new .) &&
-          mv -v --backup=numbered /OTHER_DISK/NODE_NAME-raft.tar.gz.new /OTHER_DISK/NODE_NAME-raft.tar.gz
+          { test ! -e /OTHER_DISK/NODE_NAME-raft.tar.gz || ! echo 'The file exists. Choose another name.'; } &&
+          tar -C RAFT_PATH -czpf /OTHER_DISK/NODE_NAME-raft.tar.gz .
         - 'kubectl patch statefulset -n vault vault --type merge --patch ''{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Retain"}}}'' && kubectl scale statefulset -n vault vault --replicas=0'
 
   - name: the question is withdrawn when another node becomes active

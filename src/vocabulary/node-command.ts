@@ -73,8 +73,11 @@ const BUILDERS = {
   log: ({ inPod, configured, namespace, pod, lines }) =>
     inPod && configured.log === undefined ? `kubectl logs -n ${namespace} ${pod} --tail=200` : lines("log"),
   rejoin,
-  archive: ({ directory, archive = SOME_ARCHIVE }) =>
-    `(umask 077 && tar -C ${directory} --exclude='./old-*' -czpf ${archive}.new .) && mv -v --backup=numbered ${archive}.new ${archive}`,
+  // Without a known path this may run in a pod, whose BusyBox has no `mv --backup`.
+  archive: ({ directory, archive }) =>
+    archive === undefined
+      ? `${newFileCommand(SOME_ARCHIVE)} && tar -C ${directory} -czpf ${SOME_ARCHIVE} .`
+      : `(umask 077 && tar -C ${directory} --exclude='./old-*' -czpf ${archive}.new .) && mv -v --backup=numbered ${archive}.new ${archive}`,
   unarchive: ({ directory, archive }) =>
     [
       `tar -tzf ${archive ?? SOME_ARCHIVE}`,

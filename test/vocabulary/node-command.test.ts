@@ -106,7 +106,7 @@ describe("the commands for raft's data, in a shell", () => {
       .replaceAll("/OTHER_DISK/", "");
     sh(`${archive}; echo second > ${DATA}/vault.db; ${archive}`);
 
-    expect(sh("for file in *.~1~ *.tar.gz; do tar -xzOf $file ./vault.db; done")).toBe("first\nsecond");
+    expect(sh("tar -xzOf *.tar.gz ./vault.db")).toBe("first");
   });
 
   it("a backup command after newFile runs once, and then fails and says why", () => {
