@@ -1,6 +1,13 @@
 import { hash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { demoRules, firingOf, readSamples, type DemoRule, type FiringLabelSets, type PageSample } from "./demo-rules.ts";
+import {
+  demoRules,
+  firingOf,
+  readSamples,
+  type DemoRule,
+  type FiringLabelSets,
+  type PageSample,
+} from "./demo-rules.ts";
 
 type AlertingOptions = {
   /** sealwatch's address. */

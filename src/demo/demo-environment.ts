@@ -16,13 +16,7 @@ import { builtinRunbooks } from "../runbook/catalog/layout.ts";
 import { mergePolicy, type PolicyRule } from "../vocabulary/vault-policy.ts";
 import { snapshotArchive } from "../sandbox/vault/routes/raft.ts";
 import { startAlerting } from "./alerting.ts";
-import {
-  CLUSTER,
-  SECOND_CLUSTER,
-  startDemoOpenBao,
-  startDemoSimulation,
-  type DemoCluster,
-} from "./demo-cluster.ts";
+import { CLUSTER, SECOND_CLUSTER, startDemoOpenBao, startDemoSimulation, type DemoCluster } from "./demo-cluster.ts";
 import { createDemoDirectory } from "./demo-directory.ts";
 import { createFaults } from "./faults.ts";
 import { PERSON_HEADER, startPageServer, WEB_PATH } from "./page-server.ts";
@@ -151,13 +145,7 @@ async function clusterEntry(directory: string, name: string, nodes: readonly obj
   };
 }
 
-async function writeConfig({
-  directory,
-  cluster,
-  second,
-  slack,
-  externalUrl,
-}: DemoConfigInputs): Promise<string> {
+async function writeConfig({ directory, cluster, second, slack, externalUrl }: DemoConfigInputs): Promise<string> {
   const file = join(directory, "sealwatch.yaml");
   const nodes = cluster.nodes.map(({ name, address, logFile, auditFile }) => ({
     name,
@@ -173,11 +161,7 @@ async function writeConfig({
         ...(await clusterEntry(directory, CLUSTER, nodes)),
         ...(cluster.caFile === "" ? {} : { tls: { caFile: cluster.caFile } }),
       },
-      await clusterEntry(
-        directory,
-        SECOND_CLUSTER,
-        second.nodes,
-      ),
+      await clusterEntry(directory, SECOND_CLUSTER, second.nodes),
     ],
     exporter: { readInterval: "0s" },
     externalUrl,

@@ -102,7 +102,11 @@ export const demoRules: readonly DemoRule[] = [
 ];
 
 /** As in the shipped rules, a node that a run has taken down on purpose raises no alert of its own. */
-export function firingOf(rule: DemoRule, samples: readonly PageSample[], earlier?: readonly PageSample[]): FiringLabelSets {
+export function firingOf(
+  rule: DemoRule,
+  samples: readonly PageSample[],
+  earlier?: readonly PageSample[],
+): FiringLabelSets {
   const planned = labelsOf(samples, "sealwatch_maintenance_end_timestamp_seconds", () => true);
   const isPlanned = ({ vault_cluster: cluster, vault_node: node }: FiringLabelSets[number]): boolean =>
     node !== undefined && planned.some((each) => each["vault_cluster"] === cluster && each["vault_node"] === node);

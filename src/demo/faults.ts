@@ -105,7 +105,14 @@ function nodeFaults(cluster: Machines, node: string): readonly NodeFault[] {
 
 function diskFaults({ slowDisks }: Machines, cluster: string): readonly Fault[] {
   if (slowDisks === undefined) return [];
-  return [{ cluster, name: "Slow disk", make: () => slowDisks(true), undo: { name: "Fast disk", make: () => slowDisks(false) } }];
+  return [
+    {
+      cluster,
+      name: "Slow disk",
+      make: () => slowDisks(true),
+      undo: { name: "Fast disk", make: () => slowDisks(false) },
+    },
+  ];
 }
 
 const WEEK_MS = 7 * 86_400_000;

@@ -132,7 +132,8 @@ function titleWithoutProblem(cluster: string, own: ClusterRecord): string {
   const seal = own.runs.find(({ summary }) => summary.runbook === SEAL_RUNBOOK);
   const alert = own.alerts.find((each) => isRelevant(each, own));
   if (alert !== undefined && seal === undefined) return `${alert.name} fired for ${cluster}.`;
-  const run = seal ?? best(own.runs, ({ summary: { runbook } }) => [runbook === REOPEN_RUNBOOK, isAcuteRunbook(runbook)]);
+  const run =
+    seal ?? best(own.runs, ({ summary: { runbook } }) => [runbook === REOPEN_RUNBOOK, isAcuteRunbook(runbook)]);
   return run === undefined ? `${cluster} was Down.` : `The runbook ${run.summary.runbook} was started on ${cluster}.`;
 }
 

@@ -26,7 +26,10 @@ function repair(state) {
   return faults.find(({ name }) => name !== "Start") ?? faults[0] ?? share(state);
 }
 
-const start = (runbook, text) => ({ text: `${text} Type /vault ${runbook} prod in the channel, and start the run.`, isOver: started(runbook) });
+const start = (runbook, text) => ({
+  text: `${text} Type /vault ${runbook} prod in the channel, and start the run.`,
+  isOver: started(runbook),
+});
 
 /** Comes before every tour. */
 export const PREPARE = {
@@ -91,7 +94,10 @@ export const TOURS = {
       button: button("Kill", "standby"),
       isOver: fires("VaultNoActiveNode"),
     },
-    { text: "Press Open runbook on the card of VaultNoActiveNode, then open its thread.", isOver: started("no-leader") },
+    {
+      text: "Press Open runbook on the card of VaultNoActiveNode, then open its thread.",
+      isOver: started("no-leader"),
+    },
     {
       text: "Answer that the nodes can come back. Then start them and enter their shares, as the run asks.",
       button: repair,
@@ -117,7 +123,10 @@ export const TOURS = {
       text: "In the thread, choose Seal the cluster, and confirm the tasks. Then approve as bob and as carol. If the run asks you to stop a node, press Kill on that node.",
       isOver: (state) => nodeIn(state, "active") === undefined && nodeIn(state, "standby") === undefined,
     },
-    start("reopen-after-seal", "The run watches that no node opens again. Now the leak is closed, so close the thread."),
+    start(
+      "reopen-after-seal",
+      "The run watches that no node opens again. Now the leak is closed, so close the thread.",
+    ),
     {
       text: "Follow the new thread as alice. The demo has no attacker and no firewall, so confirm those tasks. Enter shares at a node only when the run names that node.",
       isOver: resolved("reopen-after-seal"),

@@ -104,7 +104,9 @@ export function evaluateCluster(
 function withDistinctLines(found: readonly FoundProblem[]): readonly FoundProblem[] {
   return found.map((each) => {
     const subject = each.node ?? each.mount;
-    const isRepeated = found.some((other) => other !== each && other.says === each.says && other.detail === each.detail);
+    const isRepeated = found.some(
+      (other) => other !== each && other.says === each.says && other.detail === each.detail,
+    );
     if (!isRepeated || subject === undefined) return each;
     return { ...each, detail: [`affects ${subject}`, each.detail].filter(Boolean).join("; ") };
   });

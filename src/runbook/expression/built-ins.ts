@@ -69,7 +69,8 @@ export const BUILT_IN_FUNCTIONS = {
   },
   newFileCommand: {
     usage: "newFileCommand(file)",
-    summary: "Fails if the file exists. Put it and `&&` before a backup command, so that no earlier backup is overwritten.",
+    summary:
+      "Fails if the file exists. Put it and `&&` before a backup command, so that no earlier backup is overwritten.",
   },
   connectCommand: {
     usage: "connectCommand(addresses)",

@@ -111,7 +111,9 @@ function recoveryOf(events: readonly RunEvent[]): RecordedRun["recovery"] {
 
 function measuredFastAt(events: readonly RunEvent[]): RecordedRun["measuredFastAt"] {
   const steps = new Set(
-    events.flatMap((event) => (event.type === "CheckRequested" && event.call.name === "vault.latency" ? event.step : [])),
+    events.flatMap((event) =>
+      event.type === "CheckRequested" && event.call.name === "vault.latency" ? event.step : [],
+    ),
   );
   const last = events.findLast((event) => event.type === "StepSucceeded" && steps.has(event.step));
   return last?.type === "StepSucceeded" && last.result["cause"] === "healthy" ? last.at : undefined;

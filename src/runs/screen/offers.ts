@@ -105,7 +105,8 @@ const Findings = z.array(z.object({ says: z.string(), runbook: z.string() })).ca
  * run brings nodes back itself, and nothing but the runbook's own offer leads to the reopening of a sealed cluster.
  */
 function runbooksOfFindings(run: AnyRun, texts: readonly string[], facts: Partial<OfferFacts> = {}): readonly string[] {
-  const isOver = (id: string): boolean => facts.at !== undefined && !facts.problems?.some(({ runbook }) => runbook === id);
+  const isOver = (id: string): boolean =>
+    facts.at !== undefined && !facts.problems?.some(({ runbook }) => runbook === id);
   return Object.values(run.results)
     .flatMap(({ findings }) => (findings === undefined ? [] : Findings.parse(findings)))
     .filter(({ says }) => texts.some((text) => text.includes(says)))

@@ -1,5 +1,5 @@
-import { afterAll, beforeAll, describe, expect, it, jest } from "@jest/globals";
-import type { Page } from "playwright-core";
+import { afterEach, beforeEach, describe, expect, it, jest } from "@jest/globals";
+import type { Browser, Page } from "playwright-core";
 import { startDemoEnvironment, type DemoEnvironment } from "../../../src/demo/demo-environment.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
@@ -19,41 +19,38 @@ const CLUSTERS = [
 
 describeWith(["chromium"], "the demo", () => {
   describe.each(CLUSTERS)("on $cluster", ({ cluster, nodes, version }) => {
-    const stack = new AsyncDisposableStack();
+    let stack: AsyncDisposableStack;
     const { take } = createScreenshots(`five-${cluster}`);
     let demo: DemoEnvironment;
-    let [page, phone]: Page[] = [];
+    let browser: Browser;
+    let page: Page;
     let user: ReturnType<typeof demoUser>;
     const alert = async (name: string) => await page.locator("#alerts").getByText(name).first().waitFor();
     const readState = async () => await (await fetch(new URL("state", demo.pageUrl))).json();
     const expectHealthy = async (run): Promise<void> => {
       expect({ result: run.result, text: run.text }).toMatchObject({ result: "resolved" });
-      await waitFor("the nodes", async () => (await page.locator(`#${cluster} :is(.active, .standby)`).count()) === 3 || undefined);
+      await waitFor(
+        "the nodes",
+        async () => (await page.locator(`#${cluster} :is(.active, .standby)`).count()) === 3 || undefined,
+      );
       await page.locator("#alerts").getByText("None fires").waitFor();
     };
 
-    beforeAll(async () => {
+    beforeEach(async () => {
+      stack = new AsyncDisposableStack();
       demo = stack.use(await startDemoEnvironment({ vaultBin: undefined, port: 0, logger: silentLogger }));
-      const browser = stack.use(await startChromium());
+      browser = stack.use(await startChromium());
       // The viewport is short enough that every form has to scroll.
       ({ page } = await openPage(browser, demo.pageUrl, { viewport: { width: 1440, height: 600 } }));
-      ({ page: phone } = await openPage(browser, demo.pageUrl, PHONE));
       await page.goto(demo.pageUrl);
       user = demoUser(demo, page);
     });
-    afterAll(async () => await stack.disposeAsync());
-
-    it("closes a form on Escape", async () => {
-      await user.type(`upgrade ${cluster}`);
-      await user.chat.getByRole("dialog").getByRole("textbox").first().press("Escape");
-
-      await user.chat.getByRole("dialog").waitFor({ state: "detached" });
-      expect(await user.newest("upgrade")).toBeUndefined();
-    });
+    afterEach(async () => await stack.disposeAsync());
 
     it("plays a sealed node, during which the pages of the five keep their budget", async () => {
       await user.press("Seal", nodes[2]);
       await alert("VaultNodeSealed");
+      const { page: phone } = await openPage(browser, demo.pageUrl, PHONE);
       for (const id of ["sealed-node", "no-leader", "high-latency", "emergency-seal", "upgrade"]) {
         await phone.goto(new URL(`/web/runbooks/${id}?cluster=${cluster}&node=${nodes[2]}`, demo.pageUrl).href);
         expect([id, ...(await overBudget(phone))]).toEqual([id]);
@@ -62,9 +59,12 @@ describeWith(["chromium"], "the demo", () => {
       await expectHealthy(await user.follow("sealed-node"));
     });
 
-    it("plays a leader loss", async () => {
+    it("plays a leader loss, after a form that Escape has closed", async () => {
       for (const node of nodes.slice(0, 2)) await user.press("Kill", node);
       await alert("VaultNoActiveNode");
+      await user.type(`no-leader ${cluster}`);
+      await user.chat.getByRole("dialog").getByRole("button").first().press("Escape");
+      await user.chat.getByRole("dialog").waitFor({ state: "detached" });
       await user.start(`no-leader ${cluster}`, "no-leader");
       await expectHealthy(await user.follow("no-leader"));
     });
@@ -73,21 +73,24 @@ describeWith(["chromium"], "the demo", () => {
       const problems = async () => (await readState()).metrics.flatMap(({ labels }) => labels.problem ?? []);
       await user.press("Slow disk", cluster);
       await alert("VaultRaftCommitsSlow");
-      await waitFor("the problem", async () => (await problems()).includes("high-latency") || undefined, { timeoutMs: 90_000 });
+      await waitFor("the problem", async () => (await problems()).includes("high-latency") || undefined, {
+        timeoutMs: 90_000,
+      });
       await user.start(`${cluster} is slow`, "high-latency");
-      await expectHealthy(await user.follow("high-latency", { repair: async () => await user.press("Fast disk", cluster) }));
+      await expectHealthy(
+        await user.follow("high-latency", { repair: async () => await user.press("Fast disk", cluster) }),
+      );
 
       expect(await problems()).toEqual([]);
       expect(await page.locator("body").innerText()).not.toContain("audit-device");
     });
 
     it("plays an upgrade, during which no alert fires", async () => {
-      const received = async () => await user.chat.locator("#channel article", { hasText: /Vault[A-Z]\w+/u }).allInnerTexts();
-      const before = await received();
       await user.start(`upgrade ${cluster} ${version} stable=1s`, "upgrade");
       await expectHealthy(await user.follow("upgrade"));
 
-      expect((await received()).slice(before.length)).toEqual([]);
+      await user.closeThread();
+      expect((await user.chat.locator("#channel").innerText()).match(/Vault[A-Z]\w+/gu)).toBeNull();
       expect(await (await fetch(new URL("/metrics", demo.pageUrl))).text()).toContain(`version="${version}"`);
     });
 
@@ -103,7 +106,10 @@ describeWith(["chromium"], "the demo", () => {
 
     if (cluster === "payments")
       it("leads from high-latency to lease-explosion during a flood of leases, and after it", async () => {
-        const offer = user.chat.locator("#replies").getByRole("button", { name: /^Start: .*lease/iu }).last();
+        const offer = user.chat
+          .locator("#replies")
+          .getByRole("button", { name: /^Start: .*lease/iu })
+          .last();
         await user.press("Flood of leases", cluster);
         await alert("VaultLeasesMany");
         await user.start(`high-latency ${cluster}`, "high-latency");

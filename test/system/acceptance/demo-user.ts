@@ -9,7 +9,14 @@ import { ACTIONS } from "../../../src/slack/ids.ts";
 import { demoPage } from "./demo-clicks.ts";
 
 /** The label of the answer to each question, by the step's id. A text question keeps its default. */
-const ANSWERS = { measure: "Seal the cluster", storage: "Yes, rotate", way: "Bring them back", limit: "Continue without", next: "Revoke the prefix" };
+const ANSWERS = {
+  measure: "Seal the cluster",
+  storage: "Yes, rotate",
+  state: "It works",
+  way: "Bring them back",
+  limit: "Continue without",
+  next: "Revoke the prefix",
+};
 
 /** The buttons of a node that stand for a printed command. */
 const BUTTONS = [
@@ -47,7 +54,7 @@ export function demoUser({ app, cluster: prod }: DemoEnvironment, page: Page) {
     const form = chat.getByRole("dialog");
     await form.waitFor();
     if (phrase !== "") await form.getByRole("textbox").first().fill(phrase);
-    await form.locator(".primary").click();
+    await form.locator(".modal-buttons .primary").click();
     await form.waitFor({ state: "detached" });
   };
 
@@ -75,7 +82,9 @@ export function demoUser({ app, cluster: prod }: DemoEnvironment, page: Page) {
     await request.locator("[data-action]").first().waitFor();
     if (phase.name === "gate") await approve(run, phase.gate);
     else if (phase.name === "asking") {
-      const button = inThread(ACTIONS.choose, ACTIONS.answer).filter({ hasText: ANSWERS[id] ?? "" }).first();
+      const button = inThread(ACTIONS.choose, ACTIONS.answer)
+        .filter({ hasText: ANSWERS[id] ?? "" })
+        .first();
       const hasForm = (await button.getAttribute("data-action")) === ACTIONS.answer;
       await click(button, hasForm ? (question?.phrase ?? (id === "reason" ? "a leaked token" : "")) : undefined);
     } else if (phase.name === "manual") {
@@ -124,9 +133,13 @@ export function demoUser({ app, cluster: prod }: DemoEnvironment, page: Page) {
   const start = async (command: string, runbook: string): Promise<void> => {
     const before = (await newest(runbook))?.id;
     await type(command);
-    await chat.getByRole("dialog").locator(".primary").click();
+    await chat.getByRole("dialog").locator(".modal-buttons .primary").click();
     const { id } = await waitFor("the run", async () => [await newest(runbook)].find((run) => run?.id !== before));
-    await chat.locator("#channel article", { hasText: id }).getByRole("button", { name: /\d+ repl/u }).last().click();
+    await chat
+      .locator("#channel article", { hasText: id })
+      .getByRole("button", { name: /\d+ repl/u })
+      .last()
+      .click();
   };
 
   return { chat, press, type, start, follow, newest, closeThread };

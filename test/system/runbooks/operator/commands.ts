@@ -84,7 +84,8 @@ export function createCommandRunner(environment: Environment): CommandRunner {
 }
 
 function hostsFor(environment: Environment, screen: Screen, line: string): readonly OpenBaoNode[] {
-  if (/^sealwatch |^(?:\{ test .*\} && )?(?:vault|bao) .*-address=/u.test(line)) return environment.cluster.nodes.slice(0, 1);
+  if (/^sealwatch |^(?:\{ test .*\} && )?(?:vault|bao) .*-address=/u.test(line))
+    return environment.cluster.nodes.slice(0, 1);
   const named = hostsOf(environment, screen);
   if (named.length === 0) throw new Error(`"${screen.title}" does not say on which host to run: ${line}`);
   return named;
