@@ -89,7 +89,10 @@ export async function startDemoSimulation(directory: string, policy: readonly Po
       if (keyless.has(node)) refuse(`cannot start ${node}: it exits without its TLS key; restore that first`);
       await machines.start(node);
     },
-    setTlsKey: async (node, exists) => void (exists ? keyless.delete(node) : keyless.add(node)),
+    setTlsKey: async (node, exists) => {
+      if (exists) keyless.delete(node);
+      else keyless.add(node);
+    },
     secret: simulateSecretAccess(() =>
       logsOf(cluster.leader() ?? refuse(`cannot use the secret: ${CLUSTER} has no leader; bring its nodes back first`)),
     ),

@@ -53,13 +53,15 @@ export function createFaults(targets: Targets): Faults {
       })),
     press: async (id) => {
       const fault = all[id];
-      await (on.has(id) ? fault?.undo : fault)?.make();
-      for (const [other, { node, name }] of all.entries()) {
-        const isOn = node === fault?.node && !on.has(id) ? fault?.implies?.[name] : undefined;
+      if (fault === undefined) return;
+      const wasOn = on.has(id);
+      await (wasOn ? fault.undo : fault)?.make();
+      const switched = wasOn ? { [fault.name]: false } : { ...fault.implies, [fault.name]: fault.undo !== undefined };
+      for (const [other, { cluster, node, name }] of all.entries()) {
+        const isOn = cluster === fault.cluster && node === fault.node ? switched[name] : undefined;
         if (isOn === true) on.add(other);
         if (isOn === false) on.delete(other);
       }
-      if (!on.delete(id) && fault?.undo !== undefined) on.add(id);
     },
   };
 }

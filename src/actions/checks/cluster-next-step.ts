@@ -6,7 +6,7 @@ import { isLogQuoted } from "../../diagnosis/logs/log-quote.ts";
 import { advanceRecovery, OUTCOMES } from "../../diagnosis/recovery/advance.ts";
 import { buildContext, unhealthyNodes, type RecoveryContext } from "../../diagnosis/recovery/context.ts";
 import { initialHistory } from "../../diagnosis/recovery/current-step.ts";
-import { describeNodes, describeStep, portsOf } from "../../diagnosis/recovery/describe.ts";
+import { describeNodes, describeStep, knownMembers, portsOf } from "../../diagnosis/recovery/describe.ts";
 import { remainingNodes } from "../../diagnosis/recovery/effects.ts";
 import { hasFailed, Intent, parseSession, without, type Session } from "../../diagnosis/recovery/history.ts";
 import { nextStep, restartNeedsKmsTest } from "../../diagnosis/recovery/next-step.ts";
@@ -243,7 +243,7 @@ function aboutStep(evaluation: Evaluation, context: RecoveryContext, step: Recov
     seal_change: sealChange,
     is_final: isFinal(step),
     is_log_quoted: isLogQuoted(evaluation.logs, step.nodes),
-    cluster_addresses: (evaluation.members?.value ?? evaluation.layout?.members ?? []).map(({ address }) => address),
+    cluster_addresses: knownMembers(evaluation).map(({ address }) => address),
     cluster_ports: [...portsOf(evaluation, step)],
     was_started: hasFailed(context.history, "start", node),
     ...target,

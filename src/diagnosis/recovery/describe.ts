@@ -129,14 +129,14 @@ function generalAdvice(evaluation: Evaluation, context: RecoveryContext, step: R
   if (subject === "join")
     return `It has joined raft, but cannot unseal without the leader's data. Check its disk, and the network from ${context.leader ?? "the leader"} to its cluster port (${portsOf(evaluation, step).join(", ")}).`;
   if (subject === "kms") return "It repeats every minute.";
-  if (subject === "election" && context.history.peers?.stage === "started")
-    return `${describeUnreadPeers(context.history.peers.survivors)} ${listSuspects(evaluation, step)}`;
+  if (subject === "election") return describeUnreadPeers(context) + listSuspects(evaluation, step);
   return objectToOldData(evaluation, step.nodes[0] ?? "") ?? listSuspects(evaluation, step);
 }
 
 /** No endpoint shows a node's members without a leader, so only its log tells whether it has read the file. */
-function describeUnreadPeers(survivors: readonly string[]): string {
-  return `Each of ${survivors.join(", ")} must have logged "raft recovery deleted peers.json" at its last start. A node without that line had no such file, and still waits for the lost nodes.`;
+function describeUnreadPeers({ history: { peers } }: RecoveryContext): string {
+  if (peers?.stage !== "started") return "";
+  return `Each of ${peers.survivors.join(", ")} must have logged "raft recovery deleted peers.json" at its last start. A node without that line had no such file, and still waits for the lost nodes. `;
 }
 
 function listSuspects(evaluation: Evaluation, step: RecoveryStep): string {
@@ -152,10 +152,15 @@ function listSuspects(evaluation: Evaluation, step: RecoveryStep): string {
   return kind === "wait" ? `If that takes over a minute, check ${suspects}` : `Check ${suspects}`;
 }
 
+/** The last list of members, which may date from before an outage. */
+export function knownMembers({ members, layout }: Evaluation): readonly { readonly address: string }[] {
+  return members?.value ?? layout?.members ?? [];
+}
+
 /** The cluster ports of the step's nodes, or else of all members. */
 export function portsOf(evaluation: Evaluation, { nodes }: Pick<RecoveryStep, "nodes">): readonly string[] {
   const own = nodes.flatMap((name) => raftMemberOf(evaluation, name) ?? []);
-  const all = evaluation.members?.value ?? evaluation.layout?.members ?? [];
+  const all = knownMembers(evaluation);
   return clusterPorts([own, all, advertisedLeaders(evaluation.nodes)].find((each) => each.length > 0));
 }
 
