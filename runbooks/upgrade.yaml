@@ -75,9 +75,7 @@ steps:
   - id: saving
     phase: Back up
     summary: Take a snapshot, and verify it. Without raft, back up the storage with its own tool.
-    byHand:
-      - ${newFileCommand("FILE.snap")} && ${program} operator raft snapshot save FILE.snap
-      - sealwatch snapshot inspect FILE.snap
+    byHand: ["${program} operator raft snapshot save FILE.snap", sealwatch snapshot inspect FILE.snap]
     onFault:
       include: recover-cluster
       id: backup_recovery

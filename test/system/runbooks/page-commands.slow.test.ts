@@ -74,7 +74,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "the commands on the runbooks' p
     expect((await run("sealwatch status ${inputs.cluster}")).printed).toContain(leader.name);
     expect((await run("sealwatch doctor")).printed).toContain("token");
 
-    await saveOnce("FILE.snap");
+    await printedBy("${program} operator raft snapshot save FILE.snap");
     expect(await printedBy("sealwatch snapshot inspect FILE.snap")).toContain("intact");
     await printedBy("sealwatch snapshot inspect ${inputs.snapshot}");
     await saveOnce("NAME-manual.snap");
