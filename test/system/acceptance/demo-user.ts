@@ -38,6 +38,9 @@ export function demoUser({ app, cluster: prod }: DemoEnvironment, page: Page) {
     chat.locator("#replies").locator(actions.map((id) => `[data-action="${id}"], [data-action^="${id}#"]`).join(", "));
 
   const press = async (name: string, target: string): Promise<void> => {
+    // As with systemctl, stopping a stopped node or starting a running one does nothing.
+    const { buttons } = await (await fetch(new URL("state", page.url()))).json();
+    if (["Kill", "Start"].includes(name) && !buttons.some((each) => each.node === target && each.name === name)) return;
     const button = page.getByRole("button", { name: new RegExp(`^${name}[ .\\d]*: ${target}$`, "u") });
     const [response] = await Promise.all([page.waitForResponse(/demo\/press/u), button.click()]);
     expect(await response.text()).toBe("done");
