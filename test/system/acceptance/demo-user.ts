@@ -8,7 +8,7 @@ import { currentTitle } from "../../../src/runs/screen/request.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
 import { demoPage } from "./demo-clicks.ts";
 
-/** The label of the answer to each question, by the step's id. A text question keeps its default. */
+/** The label of the answer to each question, by the step's id. Other questions get their first option, or "none". */
 const ANSWERS = {
   measure: "Seal the cluster",
   storage: "Yes, rotate",
@@ -89,7 +89,7 @@ export function demoUser({ app, cluster: prod }: DemoEnvironment, page: Page) {
         .filter({ hasText: ANSWERS[id] ?? "" })
         .first();
       const hasForm = (await button.getAttribute("data-action")) === ACTIONS.answer;
-      await click(button, hasForm ? (question?.phrase ?? (id === "reason" ? "a leaked token" : "")) : undefined);
+      await click(button, hasForm ? (question?.phrase ?? (id === "reason" ? "a leaked token" : "none")) : undefined);
     } else if (phase.name === "manual") {
       await runCommands(run, phase);
       if (phase.watch === undefined) await click(inThread(ACTIONS.manualDone).last());
