@@ -1,6 +1,7 @@
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
+import { rulesOf, shippedRuleFiles } from "../../../src/alerting/rule-files.ts";
 import { systemClock, systemTimers } from "../../../src/app/system.ts";
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
@@ -23,15 +24,11 @@ import { shippedWait, spedUp } from "./cases/sped-up.ts";
 
 jest.setTimeout(900_000);
 
-/** An election does not get faster with the rules, so the alerts about the leader wait as long as they do for users. */
-const OF_THE_LEADER = [
-  "VaultNoActiveNode",
-  "VaultClusterSealed",
-  "VaultLeaderHangs",
-  "VaultLeaderUnreachable",
-  "VaultLeaderWritesNothing",
-  "VaultTakeoverHangs",
-];
+/**
+ * Only the alerts about a missing node are sped up. An election and a slow scrape do not get faster, so the other alerts
+ * wait as long as they do for users.
+ */
+const SPED_UP = /^Vault(?:NodeSealed|NodeUnreachable|QuorumAtRisk|FollowerLagging|StandbyStalled|MemberUnheard)$/u;
 
 /** These span 30 s. That is 15 minutes for the sped-up rules, and longer than the history waits to open an incident. */
 const SEALED_SCRAPES = 4;
@@ -40,7 +37,8 @@ const SEALED_SCRAPES = 4;
 const DOWN_FOR = "20m";
 
 async function startFixture(product: ServerProduct): Promise<IncidentFixture> {
-  const waits = Object.fromEntries(OF_THE_LEADER.map((alert) => [alert, shippedWait(alert)]));
+  const others = (await shippedRuleFiles()).flatMap(rulesOf).filter(({ alert }) => !SPED_UP.test(alert));
+  const waits = Object.fromEntries(others.map(({ alert }) => [alert, shippedWait(alert)]));
   const fixture = await startIncidentFixture(
     {
       product,
