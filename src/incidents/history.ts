@@ -46,10 +46,8 @@ const RecordedAlert = z.object({
   reportedAt: z.number(),
 });
 
-/** `to` is the last poll that saw it. */
 const RecordedMaintenance = z.object({
-  from: z.number(),
-  to: z.number(),
+  ...period,
   run: z.string(),
   title: z.string(),
   nodes: z.array(z.string()).readonly(),

@@ -47,9 +47,7 @@ export type ConditionPeriod = Period & {
 };
 
 /** A time in which a run took nodes down on purpose, and nothing went wrong. `title` is that of its runbook. */
-export type MaintenancePeriod = {
-  readonly from: Timestamp;
-  readonly to: Timestamp;
+export type MaintenancePeriod = Period & {
   readonly run: string;
   readonly title: string;
   readonly nodes: readonly string[];

@@ -158,12 +158,14 @@ function updateRecords(
 }
 
 /** A cluster on which nothing happens costs one small write in `STORE_EVERY_MS`. */
-function isDue({ history: { seenAt, conditions, problems }, log }: Recorded, samples: readonly Sample[]): boolean {
+function isDue({ history, log }: Recorded, samples: readonly Sample[]): boolean {
+  const { seenAt, conditions, problems, maintenance } = history;
   return samples.some(
     (sample) =>
       Math.abs(sample.at - seenAt) >= STORE_EVERY_MS ||
       sample.condition !== conditions.at(-1)?.condition ||
       sample.leader !== log.leader ||
+      sample.maintenance?.run !== maintenance.findLast(({ to }) => to === undefined)?.run ||
       [...sample.problems, ...problems].some(({ isAcute, to }) => isAcute && to === undefined),
   );
 }

@@ -47,11 +47,15 @@ function updateMaintenance(
   { maintenance: periods, seenAt }: History,
   { at, maintenance }: Sample,
 ): History["maintenance"] {
-  const last = periods.at(-1);
-  if (maintenance === undefined) return periods;
+  const ended = periods.filter(({ to }) => to !== undefined);
+  const open = periods.find(({ to }) => to === undefined);
+  const isWatched = at - seenAt <= MAX_POLL_GAP_MS;
+  if (isWatched && open !== undefined && open.run === maintenance?.run)
+    return [...ended, { ...open, nodes: [...new Set([...open.nodes, ...maintenance.nodes])] }];
+  if (open !== undefined) ended.push({ ...open, to: isWatched ? at : seenAt });
+  if (maintenance === undefined) return ended;
   const { run, title, nodes } = maintenance;
-  if (last?.run !== run || last.to !== seenAt) return [...periods, { from: at, to: at, run, title, nodes }];
-  return [...periods.slice(0, -1), { ...last, to: at, nodes: [...new Set([...last.nodes, ...nodes])] }];
+  return [...ended, { from: at, run, title, nodes }];
 }
 
 function updateConditions(
@@ -127,7 +131,7 @@ export function pruneHistory(
     conditions: conditions.filter((each) => endOf(each) >= before).slice(-MAX_CONDITIONS),
     problems: pruneSigns(problems, before, ({ isAcute, isConfirmed }) => isAcute && isConfirmed),
     alerts: pruneSigns(alerts, before, ({ isAcute }) => isAcute),
-    maintenance: maintenance.filter(({ to }) => to >= before).slice(-MAX_SIGNS),
+    maintenance: maintenance.filter((each) => endOf(each) >= before).slice(-MAX_SIGNS),
     seenAt,
   };
 }

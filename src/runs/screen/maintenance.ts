@@ -21,7 +21,7 @@ export function maintenanceNotice(run: AnyRun, now: Timestamp): MaintenanceNotic
   const subject = nodes.join(", ") || "the node whose turn it is";
   return now < until
     ? {
-        before: `Maintenance: taking ${subject} down pages no one until`,
+        before: `Maintenance: alerts about ${subject} do not page until`,
         until,
         after: "Any other failure pages as usual.",
         isExpired: false,

@@ -1,4 +1,5 @@
 import type { Condition } from "../../diagnosis/evaluation/condition.ts";
+import { endOf } from "../../incidents/history.ts";
 import type { ConditionPeriod, MaintenancePeriod, Period } from "../../incidents/incident.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { html, type Html } from "../../lib/html.ts";
@@ -30,11 +31,11 @@ export function withMaintenance(
     if (condition !== "Degraded") return [{ condition, from, to }];
     const end = to ?? Infinity;
     const edges = maintenance
-      .filter((period) => period.from < end && from <= period.to)
-      .flatMap((period) => [Math.max(from, period.from), Math.min(end, period.to)]);
+      .filter((period) => period.from < end && from <= endOf(period))
+      .flatMap((period) => [Math.max(from, period.from), Math.min(end, endOf(period))]);
     return [from, ...edges]
       .map((start, index): HistoryPeriod => {
-        return { condition: index % 2 === 0 ? condition : "Maintenance", from: start, to: edges[index] ?? to };
+        return { condition: index % 2 === 0 ? condition : "Maintenance", from: start, to: edges[index] ?? end };
       })
       .filter((period) => period.from !== period.to);
   });

@@ -22,7 +22,10 @@ export function incidentChip({ state }: Incident): Html {
   return html`<span class="chip ${tone}">${label}</span>`;
 }
 
-export function incidentDuration({ startedAt, endedAt }: Incident, { now }: Reader): string {
+export function incidentDuration(
+  { startedAt, endedAt }: Pick<Incident, "startedAt" | "endedAt">,
+  { now }: Reader,
+): string {
   return endedAt === undefined ? `${briefDuration(now - startedAt)} so far` : briefDuration(endedAt - startedAt);
 }
 
@@ -65,18 +68,18 @@ export function incidentsPage({ incidents, maintenance, clusters, cluster, from 
     ${[...months].map(([month, listed]) => html`<section><h2>${month}</h2>${incidentList(listed, reader)}</section>`)}
     ${months.size === 0 && html`<section>${incidentList([], reader)}</section>`}
     ${incidents.length > from + PER_PAGE && html`<p><a href="/incidents?${older}">Older incidents</a></p>`}
-    ${from === 0 && maintenanceList(maintenance)}`;
+    ${from === 0 && maintenanceList(maintenance, reader)}`;
   return { title: "Incidents", body };
 }
 
-function maintenanceList(periods: readonly ListedMaintenance[]): Html | false {
+function maintenanceList(periods: readonly ListedMaintenance[], reader: Reader): Html | false {
   const rows = periods
     .toSorted((left, right) => right.from - left.from)
     .slice(0, PER_PAGE)
     .map(
       ({ run, title, nodes, cluster, from, to }) =>
         html`<li><a class="name" href="/runs/${encodeURIComponent(run)}">${title}${nodes.length > 0 && `: ${nodes.join(", ")}`}</a>
-          <p class="soft">${cluster} · ${dateTag(from)} · <b class="whole">${briefDuration(to - from)}</b></p></li>`,
+          <p class="soft">${cluster} · ${dateTag(from)} · <b class="whole">${incidentDuration({ startedAt: from, endedAt: to }, reader)}</b></p></li>`,
     );
   return (
     rows.length > 0 && html`<section id="maintenance"><h2>Maintenance</h2><ul class="rows past">${rows}</ul></section>`

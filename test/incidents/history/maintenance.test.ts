@@ -57,13 +57,17 @@ describe("an upgrade", () => {
 
   it("opens an incident when it is abandoned, and the time after its limit is Degraded", async () => {
     using prod = watchCluster();
-    await turnOf(prod, "vault-2")(SEALED, 35 * MINUTE);
+    const standby = turnOf(prod, "vault-2");
+    const shown = async () =>
+      withMaintenance(await prod.incidents.conditions("prod", NOW), await prod.incidents.maintenance("prod"));
 
-    const conditions = await prod.incidents.conditions("prod", NOW);
+    await standby(SEALED, 5 * MINUTE);
+    expect(await shown()).toEqual([{ condition: "Maintenance", from: NOW, to: Infinity }]);
+    await standby(SEALED, 30 * MINUTE);
     expect(await prod.list()).toMatchObject([{ state: "open" }]);
-    expect(withMaintenance(conditions, await prod.incidents.maintenance("prod"))).toMatchObject([
-      { condition: "Maintenance", from: NOW, to: NOW + 30 * MINUTE - POLL },
-      { condition: "Degraded", to: undefined },
+    expect(await shown()).toMatchObject([
+      { condition: "Maintenance", from: NOW, to: NOW + 30 * MINUTE },
+      { condition: "Degraded", to: Infinity },
     ]);
   });
 });
