@@ -63,11 +63,8 @@ async function readHistories(
     response,
     async () =>
       await Array.fromAsync(clusters, async ({ name }) => {
-        const [conditions = [], maintenance = []] = await Promise.all([
-          web.incidents?.conditions(name, since),
-          web.incidents?.maintenance(name),
-        ]);
-        return withMaintenance(conditions, maintenance);
+        const conditions = (await web.incidents?.conditions(name, since)) ?? [];
+        return withMaintenance(conditions, (await web.incidents?.maintenance(name)) ?? []);
       }),
   );
   return read.ok ? read.value : [];
