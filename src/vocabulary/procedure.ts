@@ -1,3 +1,5 @@
+import type { Timestamp } from "../lib/clock.ts";
+
 /** The kinds of procedure that a run in charge of a cluster can carry out. Runs store these names. */
 export const PROCEDURES = ["online", "outage", "reopening", "rollback", "rolling", "sealing", "upgrade"] as const;
 
@@ -5,6 +7,18 @@ export type Procedure = (typeof PROCEDURES)[number];
 
 /** A node that one of these procedures takes down is in maintenance. The others belong to an emergency, or stop no node. */
 export const PLANNED_PROCEDURES: ReadonlySet<Procedure> = new Set(["outage", "rollback", "rolling", "upgrade"]);
+
+/** The nodes that a run has taken down on purpose, according to its events. */
+export type PlannedDowntime = {
+  readonly procedure: Procedure;
+  /** Empty if the run takes one node down at a time without naming it. */
+  readonly nodes: readonly string[];
+  /** The run's first task or call that takes these nodes down. */
+  readonly since: Timestamp;
+  /** Its latest such task or call. */
+  readonly requestedAt: Timestamp;
+  readonly until: Timestamp;
+};
 
 /** The actions that seal a node or a cluster on purpose. */
 export const SEALING_ACTIONS: ReadonlySet<string> = new Set([

@@ -5,21 +5,16 @@ import { isUnsealed } from "../observation/node-state.ts";
 import type { NodeView } from "../observation/observation.ts";
 import type { FactReads } from "./fact.ts";
 
-/** The nodes that a run has taken down on purpose, according to its events. */
-export const PlannedDowntime = z.object({
+/** A run's `PlannedDowntime`, with the title of its runbook. */
+const MaintenanceRequest = z.object({
+  run: z.string(),
+  title: z.string(),
   procedure: z.enum(PROCEDURES),
-  /** Empty if the run takes one node down at a time without naming it. */
-  nodes: z.array(z.string()),
-  /** The run's first task or call that takes these nodes down. */
+  nodes: z.array(z.string()).readonly(),
   since: z.number(),
-  /** Its latest such task or call. */
   requestedAt: z.number(),
   until: z.number(),
 });
-
-export type PlannedDowntime = z.infer<typeof PlannedDowntime>;
-
-const MaintenanceRequest = PlannedDowntime.extend({ run: z.string(), title: z.string() });
 
 export type MaintenanceRequest = z.infer<typeof MaintenanceRequest>;
 

@@ -1,8 +1,8 @@
-import type { PlannedDowntime } from "../../diagnosis/facts/maintenance.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Danger } from "../../vocabulary/danger.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
+import type { PlannedDowntime } from "../../vocabulary/procedure.ts";
 import type { Site } from "../../vocabulary/site.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Annotated } from "../../runbook/annotations.ts";
