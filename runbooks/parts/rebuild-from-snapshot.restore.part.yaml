@@ -105,6 +105,13 @@ steps:
           - id: restore
             title: Restore the snapshot into `${inputs.node}`
             summary: Restore the snapshot into it. Do not restart the node until the restore is done.
+            remedy:
+              kind: discard
+              node: ${inputs.node}
+              typed: true
+              follows: wipe
+              irreversible: You rebuild ${inputs.cluster} from the snapshot. It loses all writes since the snapshot.
+            rollback: Stop every node, and put back the data that was moved aside. The snapshot is only read.
             manual:
               - Enter the temporary root token at the prompt.
               - The long command raises the raft index, so that no old disk can pass as up to date.

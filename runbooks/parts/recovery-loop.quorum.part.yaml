@@ -63,7 +63,7 @@ steps:
   - id: peers
     title: ${next.title}
     when: kind == "peers-json"
-    remedy: { kind: peers.json, node: "${next.nodes}", despite: [no-leader], irreversible: false }
+    remedy: { kind: peers.json, node: "${next.nodes}", despite: [no-leader], typed: true, follows: peers.json }
     manual:
       - only: kubernetes
         say: >-

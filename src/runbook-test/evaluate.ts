@@ -144,12 +144,14 @@ function actualResultsOf({ events, run, calls, cluster }: TestExecution): Actual
     path: pathOf(events),
     outcome: run === undefined ? "not started" : run.status === "finished" ? run.result : "open",
     calls: calls.map(({ text }) => text),
-    gates: (run?.gates ?? []).map(({ gate, outcome }) => ({
-      step: gate.step,
-      danger: gate.plan.danger,
-      approvals: gate.approvals,
-      outcome,
-    })),
+    gates: (run?.gates ?? [])
+      .filter(({ gate }) => gate.requestedBy === undefined)
+      .map(({ gate, outcome }) => ({
+        step: gate.step,
+        danger: gate.plan.danger,
+        approvals: gate.approvals,
+        outcome,
+      })),
     failures: events.flatMap((event) =>
       event.type === "StepFailed" || event.type === "StepStuck"
         ? [{ step: event.step, reason: event.failure.reason }]

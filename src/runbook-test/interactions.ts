@@ -44,6 +44,10 @@ const PHASES: Partial<Record<UserAction, readonly Phase["name"][]>> = {
   markDone: ["unknown"],
 };
 
+export function isAboutGate(interaction: Interaction): boolean {
+  return PHASES[actionOf(interaction)]?.includes("gate") === true;
+}
+
 /** Whether the interaction is possible now. One that expects a refusal is possible in any waiting phase of its step. */
 export function canPerform(interaction: Interaction, run: OpenRun): boolean {
   const { phase } = run;

@@ -1,9 +1,10 @@
+import { whyNotApprove } from "../runs/engine/decide-vote.ts";
 import { isWithdrawn } from "../runs/engine/guard.ts";
 import type { FinishedRun, OpenRun } from "../runs/engine/run.ts";
 import { watchedStops } from "../runs/engine/stops.ts";
 import { getUser } from "./users.ts";
 import { requestOf } from "./interaction-request.ts";
-import { actorsOf, actionOf, canPerform, describeInteraction } from "./interactions.ts";
+import { actorsOf, actionOf, canPerform, describeInteraction, isAboutGate } from "./interactions.ts";
 import type { Instance } from "./environment/instance.ts";
 import type { TestEnvironment } from "./environment/test-environment.ts";
 import { ALERT, type PreparedTest, type Interaction } from "./test-file.ts";
@@ -49,6 +50,8 @@ class ScriptedUsers implements UserDriver {
   act = async (run: OpenRun, instance: Instance): Promise<InteractionResult> => {
     this.#noteExpiry(run);
     const interaction = this.#interactions[this.#next];
+    const approval = this.#impliedApproval(run, interaction);
+    if (approval !== undefined) return await this.#send(approval, actorsOf(approval)[0] ?? "", { run, instance });
     if (interaction !== undefined && canPerform(interaction, run)) {
       if (this.#isTooEarly(interaction)) return { did: "nothing" };
       return actionOf(interaction) === "expire"
@@ -58,6 +61,17 @@ class ScriptedUsers implements UserDriver {
     if (!waitsForHuman(run) || this.#context.environment.pendingChanges() > 0) return { did: "nothing" };
     return this.#context.environment.crashed() ? await this.#repeat(run, instance) : this.#miss(run);
   };
+
+  /** The entry that passes a point of no return includes the second person, unless the next entry is about that gate. */
+  #impliedApproval(run: OpenRun, next: Interaction | undefined): Interaction | undefined {
+    const { phase } = run;
+    if (phase.name !== "gate" || phase.gate.requestedBy === undefined) return undefined;
+    if (next?.at === phase.step && isAboutGate(next)) return undefined;
+    const { users, environment } = this.#context;
+    const at = environment.time.clock.now();
+    const by = users.values().find((user) => whyNotApprove(run, phase.gate, { by: user, at }) === undefined);
+    return by && { at: phase.step, by: by.id, approve: run.cluster };
+  }
 
   /**
    * Reports a missing interaction, but only after each stop condition has been polled again. The wait leaves time for a

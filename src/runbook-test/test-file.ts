@@ -124,7 +124,7 @@ const Expectation = z.strictObject({
     .describe(
       "Changing calls that arrived, in order: `vault.step-down on vault-0`, or a call of one's own filled in: `POST database/rotate-root/orders`.",
     ),
-  gates: z.array(ExpectedGate).default([]).describe("Gates that were opened, in order."),
+  gates: z.array(ExpectedGate).default([]).describe("The gates of calls that were opened, in order."),
   failures: z.array(ExpectedFailure).default([]).describe("Steps that failed, in order, as often as they did."),
   says: z.array(NonEmptyText).default([]).describe("Text that people saw; runs of white space count as one space."),
   saysNot: z.array(NonEmptyText).default([]).describe("Text that nobody saw."),

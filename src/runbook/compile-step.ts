@@ -209,7 +209,7 @@ function compileRemedy(
   compiler: FieldCompiler,
   scope: Scope,
 ): CompiledRemedy {
-  const { kind, when, node, outage = false, despite, irreversible, typed } = remedy;
+  const { kind, when, node, outage = false, despite, irreversible, typed, follows } = remedy;
   return {
     kind,
     when: when === undefined ? undefined : compiler.condition(["remedy", "when"], when, scope),
@@ -217,6 +217,7 @@ function compileRemedy(
     outage: typeof outage === "string" ? compiler.condition(["remedy", "outage"], outage, scope) : outage,
     despite,
     typed: typeof typed === "string" ? compiler.condition(["remedy", "typed"], typed, scope) : typed,
+    follows,
     irreversible:
       typeof irreversible === "string"
         ? compiler.template(["remedy", "irreversible"], irreversible, scope)

@@ -51,6 +51,12 @@ export const Remedy = z.strictObject({
     .union([z.literal(false), Template], "what is lost, or false")
     .optional()
     .describe(
-      "What cannot be undone. A person confirms it before the instruction is shown. wipe, peers.json and discard always ask, for the cluster's name, unless this is false.",
+      "What cannot be undone. One person confirms it and a second approves it before the instruction is shown. wipe, peers.json and discard always ask, for the cluster's name, unless this is false.",
+    ),
+  follows: z
+    .enum(MANUAL_REMEDIES)
+    .optional()
+    .describe(
+      "Nobody is asked again if the latest task that needed approval was of this kind, on the same nodes, and was approved.",
     ),
 });

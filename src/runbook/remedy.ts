@@ -1,7 +1,9 @@
 import type { Instruction, ManualRemedy } from "../vocabulary/manual-remedy.ts";
+import { losesData } from "../vocabulary/remedy.ts";
 import type { Expression } from "./expression/compile-expression.ts";
 import { evaluateCondition, type ExpressionValues } from "./expression/evaluate.ts";
 import { renderText, renderValue, type Template } from "./expression/template.ts";
+import type { ManualStep } from "./schema.ts";
 
 export type CompiledRemedy = {
   readonly kind: ManualRemedy;
@@ -11,16 +13,17 @@ export type CompiledRemedy = {
   readonly despite: readonly string[] | undefined;
   readonly typed: Expression | true | undefined;
   readonly irreversible: Template | false | undefined;
+  readonly follows?: ManualRemedy | undefined;
 };
 
-/** `irreversible` says what is lost, if a person must confirm that first. */
+/** `irreversible` says what is lost, if people must confirm and approve that first. */
 export type RenderedRemedy = Instruction & Confirmation;
 
-type Confirmation = { readonly irreversible?: string; readonly typed?: true };
+type Confirmation = { readonly irreversible?: string; readonly typed?: true; readonly follows?: ManualRemedy };
 
 /** Undefined if it does not apply. Throws `FailureError` if an expression cannot be evaluated. */
 export function renderRemedy(remedy: CompiledRemedy, values: ExpressionValues): RenderedRemedy | undefined {
-  const { kind, when, node, outage, despite } = remedy;
+  const { kind, when, node, outage, despite, follows } = remedy;
   if (when !== undefined && !evaluateCondition(when, values)) return undefined;
   const named: readonly unknown[] = node === undefined ? [] : [renderValue(node, values)].flat();
   const nodes = named.map(String).filter((name) => name !== "");
@@ -29,8 +32,14 @@ export function renderRemedy(remedy: CompiledRemedy, values: ExpressionValues): 
     nodes,
     outage: typeof outage === "boolean" ? outage : evaluateCondition(outage, values),
     ...(despite && { despite }),
+    ...(follows && { follows }),
     ...confirmationOf(remedy, nodes, values),
   };
+}
+
+/** Whether the remedy, as it is written, is a point of no return in some runs. */
+export function mayBeIrreversible({ kind, irreversible, typed }: NonNullable<ManualStep["remedy"]>): boolean {
+  return typed !== undefined || (irreversible === undefined ? losesData(kind) : irreversible !== false);
 }
 
 function confirmationOf(

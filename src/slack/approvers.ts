@@ -1,4 +1,4 @@
-import { gateTerms } from "../runs/engine/gate-terms.ts";
+import { gateTerms, requestersOf } from "../runs/engine/gate-terms.ts";
 import { isUnattended, roleToAnswer } from "../runs/engine/who-answers.ts";
 import type { Gate, OpenRun } from "../runs/engine/run.ts";
 import type { SlackBotOptions, SlackPerson } from "./bot.ts";
@@ -17,8 +17,9 @@ export function approversOf({
     const needed = { role: gateTerms(gate.plan.danger).role, groups: gate.groups };
     const { people = [], userGroups = [], askFirst = [] } = (await approvers?.(needed)) ?? {};
     const drives = ({ personId }: SlackPerson): boolean => [run.startedBy.id, run.assignee.id].includes(personId);
+    const asks = ({ personId }: SlackPerson): boolean => requestersOf(run, gate).some(({ id }) => id === personId);
     const hasVoted = ({ personId }: SlackPerson): boolean => gate.votes.some((vote) => vote.by.id === personId);
-    const allowed = people.filter((person) => !(gate.notTheStarter && drives(person)) && !hasVoted(person));
+    const allowed = people.filter((person) => !asks(person) && !hasVoted(person));
     const barred = await barredAmong(allowed.slice(0, MAX_MENTIONS), accountOf);
     const able = allowed.filter(({ slackId }) => !barred.has(slackId));
     const missing = gate.approvals - gate.votes.length;

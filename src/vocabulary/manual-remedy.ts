@@ -36,6 +36,14 @@ export const NEXT_STEP_CHECK = "cluster.next-step";
 /** The check by which a reopening learns whether clients may come back. */
 export const STALE_NODES_CHECK = "cluster.stale-nodes";
 
+/** "stop vault-0" */
+export function describeInstruction({ kind, nodes }: Instruction): string {
+  const named = nodes.join(", ");
+  if (kind === "peers.json") return `recover ${named || "the surviving nodes"} with peers.json`;
+  if (kind === "discard") return `discard data${named && ` of ${named}`}`;
+  return REMEDIES[kind].act(named || "the cluster's nodes");
+}
+
 /** "Do not stop vault-0" */
 export function prohibitionOf({ kind, nodes }: Instruction): string {
   if (kind === "peers.json") return "Do not recover with peers.json";

@@ -20,7 +20,7 @@ import { adviceOf, progressText } from "../../runs/screen/failure.ts";
 import { EXTEND_LABEL, maintenanceNotice } from "../../runs/screen/maintenance.ts";
 import { phasesOf } from "../../runs/screen/phases.ts";
 import { isDetailNote, isRemark, passedChecks, toneOf, type AnyRun, type Tone } from "../../runs/screen/remarks.ts";
-import { helpOf, approvalRequestOf } from "../../runs/screen/request.ts";
+import { helpOf, approvalRequestOf, subjectOf } from "../../runs/screen/request.ts";
 import { bannersOf, type ScreenContext } from "../../runs/screen/screen.ts";
 import { firstFinding } from "../../runs/screen/situation.ts";
 import { offerLines } from "./render-offers.ts";
@@ -116,7 +116,7 @@ function stepAfter({ at }: Note, steps: readonly StepRecord[]): StepRecord | und
 export function gateLines(gate: GateView): readonly string[] {
   return [
     `  ⛔ GATE ${gate.id} (${gate.danger}): ${gate.ask}`,
-    `    call:  ${gate.call}`,
+    `    ${subjectOf(gate).toLowerCase()}:  ${gate.call}`,
     ...gate.facts.map((fact) => `    now:   ${fact}`),
     `    cost:  ${gate.cost}`,
     `    proof: ${gate.proof}`,
@@ -205,8 +205,9 @@ function renderGate(record: GateRecord, run: AnyRun, render: RenderText): readon
   const { gate, outcome, text } = record;
   const view = viewGate(gate);
   const from = gate.groups.length === 0 ? "" : ` of ${gate.groups.join(" or ")}`;
-  const who = gate.notTheStarter
-    ? ", not from the starter or the person in charge; another person runs"
+  const barred = view.requestedBy ?? (gate.notTheStarter && "the starter or the person in charge");
+  const who = barred
+    ? `, not from ${barred}; another person runs`
     : `; the starter${gate.groups.length === 0 ? "" : ", if in that group,"} may agree, or any other responder`;
   const request: readonly RenderedLine[] = [
     {
@@ -216,7 +217,7 @@ function renderGate(record: GateRecord, run: AnyRun, render: RenderText): readon
     {
       key: `gate:${gate.id}:command`,
       lines: [`      sealwatch approve ${run.id} ${shellWord(gate.id)} --plan ${gate.planHash.slice(0, SHORT_HASH)}`],
-      isForOthers: gate.notTheStarter,
+      isForOthers: barred !== false,
     },
     {
       key: `gate:${gate.id}:meanwhile`,

@@ -10,6 +10,7 @@ import { allSteps, CANCEL } from "../../runbook/steps.ts";
 import { countInside, enclosingInclude, isInside, pathsInside, stepOf, valuesAt } from "./blocks.ts";
 import { followedBy, refusal } from "./decision.ts";
 import { endOfDryRun, leftOutChange, plannedStep } from "./dry-run.ts";
+import { afterEarlierApproval } from "./earlier-approval.ts";
 import type { RunEvent } from "./events.ts";
 import { createReplay } from "./evolve.ts";
 import { failOnce, type StepFailure } from "./fail-step.ts";
@@ -268,7 +269,8 @@ function beginInclude(run: OpenRun, step: IncludeStep, { path, compiled, scope, 
 /** A step with a remedy first consults the diagnosis (decide-guard.ts). */
 function beginManual(run: OpenRun, step: ManualStep, beginning: StepStart): RunEvent {
   const { path, compiled, scope, at } = beginning;
-  const remedy = compiled.remedy?.(scope);
+  const declared = compiled.remedy?.(scope);
+  const remedy = declared && afterEarlierApproval(declared, run);
   if (remedy === undefined) return instructionOf(step, beginning);
   const guard = newGuard(allowWipedNodes(remedy, run), compiled.title(scope));
   return { type: "CheckRequested", at, step: path, call: guardCall(guard), guard };

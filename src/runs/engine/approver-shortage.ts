@@ -9,7 +9,7 @@ import {
 } from "../../people/access/team.ts";
 import type { RunbookWithIncludes } from "../../runbook/steps.ts";
 import type { RunEvent } from "./events.ts";
-import { gateTerms } from "./gate-terms.ts";
+import { gateTerms, TASK_GATE_TERMS } from "./gate-terms.ts";
 import { declaredGates, gatesAhead, isExpected, type Dangers, type DeclaredGate } from "./gates-ahead.ts";
 import type { Gate, Note, OpenRun } from "./run.ts";
 import { noteKind } from "./note-kind.ts";
@@ -28,7 +28,7 @@ export type Shortage = {
   readonly handTo: Person | undefined;
 };
 
-/** The calls of a runbook that the team cannot approve if this person starts it, the most demanding first. */
+/** The gates of a runbook that the team cannot pass if this person starts it, the most demanding first. */
 export function shortagesIn(
   book: RunbookWithIncludes,
   actions: Dangers,
@@ -49,14 +49,26 @@ export function shortagesOf(run: OpenRun, actions: Dangers, team: Team | undefin
   if (team === undefined) return [];
   const open = run.phase.name === "gate" ? shortageAt(run, run.phase.gate, team) : undefined;
   const ahead = gatesAhead(run, actions, team).map((gate) => {
-    const shortage = evaluateGate(run, team, gate, "A later gate of this run");
+    const subject = "A later gate of this run";
+    const shortage =
+      gate.action === undefined ? evaluateTask(team, run.assignee, subject) : evaluateGate(run, team, gate, subject);
     return shortage?.isDueToAssignee === true || isExpected(run, gate) ? shortage : undefined;
   });
   return [open, ...ahead].filter((shortage) => shortage !== undefined);
 }
 
 function shortageAt(run: OpenRun, gate: Gate, team: Team): Shortage | undefined {
+  if (gate.requestedBy !== undefined) return evaluateTask(team, gate.requestedBy, "This gate");
   return evaluateGate(run, team, { ...gateTerms(gate.plan.danger), ...gate }, "This gate");
+}
+
+/** Who is in charge does not matter for a task, because any responder can confirm it. */
+function evaluateTask(team: Team, requester: Person, subject: string): Shortage | undefined {
+  const found = findShortage(team, TASK_GATE_TERMS, [requester]);
+  if (found === undefined) return undefined;
+  const lack = `${subject} ${found}`;
+  const text = `${TOO_FEW} ${lack} ${describeRemedies(team, TASK_GATE_TERMS)}`;
+  return { lack, text, isDueToAssignee: false, handTo: undefined };
 }
 
 function evaluateGate(run: OpenRun, team: Team, gate: Approvals, subject: string): Shortage | undefined {

@@ -13,7 +13,7 @@ export type Briefing = Asides &
     readonly text?: string;
     readonly commands?: readonly string[];
     readonly failure?: Failure;
-    readonly guard?: { readonly remedy: RenderedRemedy };
+    readonly guard?: { readonly remedy: RenderedRemedy; readonly state: string };
   };
 
 export type WithBriefings = { readonly briefings?: { readonly [step: string]: Briefing } };

@@ -101,6 +101,9 @@ type RunnerCommand =
       readonly outcome: Outcome<Values>;
       /** The result of the open task's watch, which is read after the diagnosis has objected to the task. */
       readonly watched?: Outcome<Values>;
+      /** Read with the diagnosis of a task: the team for its gate, and the people's rights after its approval. */
+      readonly team?: Team | undefined;
+      readonly rights?: Outcome<Rights>;
     }
   | {
       readonly type: "record-poll";

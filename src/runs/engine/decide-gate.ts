@@ -7,12 +7,12 @@ import { advance, fail, requestCall, wantsLock } from "./advance.ts";
 import { stepOf } from "./blocks.ts";
 import type { PreconditionReading, Command } from "./commands.ts";
 import { isHeld } from "./decide-hold.ts";
-import { approversOf, brokenBy, lapsedApprovals } from "./decide-vote.ts";
+import { approversOf, lapsedApprovals, outdatedApprovals } from "./decide-vote.ts";
 import { followedBy, emit, nothing, personOf, refusal, type Decision } from "./decision.ts";
 import { leftOutChange } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { withFullStop } from "./failure-summary.ts";
-import { countingVotes, gateTerms } from "./gate-terms.ts";
+import { gateTerms } from "./gate-terms.ts";
 import { planDifferences, planHash } from "./plan.ts";
 import type { Program } from "./program.ts";
 import { RESTORE_WARNING } from "./restored.ts";
@@ -162,13 +162,7 @@ function recheck(
   const plan = planOf(run, gate.plan.call, outcome.value, program);
   const { rights } = outcome.value;
   const changes = [...planDifferences(gate.plan, plan), ...(rights ? lapsedApprovals(run, gate, rights, at) : [])];
-  const differences = [
-    ...changes,
-    // The run may have had no driver for a while. Approvals expire even after the gate was agreed.
-    ...(brokenBy(run, gate) === undefined && countingVotes(gate, at).length < gate.approvals
-      ? [`the approvals are older than ${formatDuration(gate.votesExpireMs)}`]
-      : []),
-  ];
+  const differences = [...changes, ...outdatedApprovals(run, gate, at)];
   if (differences.length > 0) {
     return followedBy(run, [voided(...differences)], (state) =>
       openGate(command, state, { call: gate.plan.call, program, differences: changes }),

@@ -1,48 +1,86 @@
 import { prohibitionOf } from "../../vocabulary/manual-remedy.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import { attemptEvaluation, fail, instructionOf } from "./advance.ts";
+import { warnAtGate } from "./approver-shortage.ts";
 import { stepOf, valuesAt } from "./blocks.ts";
 import type { Command, Outcome } from "./commands.ts";
-import { emit, nothing, personOf, type Decision } from "./decision.ts";
-import { CONFIRMED, CONTINUE, guardCall } from "./guard.ts";
+import { lapsedApprovals, outdatedApprovals } from "./decide-vote.ts";
+import { emit, followedBy, nothing, personOf, withAccounts, type Decision } from "./decision.ts";
+import type { RunEvent } from "./events.ts";
+import { checkAgain, CONFIRMED, CONTINUE } from "./guard.ts";
 import { stepProgram, type Program } from "./program.ts";
-import type { Guard, OpenRun, Values } from "./run.ts";
+import type { Gate, Guard, OpenRun, Values } from "./run.ts";
+import { taskGate } from "./task-gate.ts";
+
+type Reading = Command<"record-check">;
 
 /** SAFETY: the only way to the text and commands of a step with a remedy. Records nothing while the verdict stays. */
-export function recordGuard(command: Command<"record-check">, run: OpenRun, before: Guard, program: Program): Decision {
-  const { step, at, outcome } = command;
+export function recordGuard(command: Reading, run: OpenRun, before: Guard, program: Program): Decision {
+  const { phase } = run;
+  if (phase.name !== "gate" && phase.name !== "rechecking") return emit(...guardEvents(command, run, before, program));
+  const { at, outcome } = command;
+  // A failed reading does not close the gate, because the diagnosis is consulted again after the approval.
+  if (phase.name === "gate" && (!outcome.ok || objectionIn(outcome, before) === "")) return nothing;
+  const differences = whyVoid(command, run, phase.gate, before);
+  if (differences.length === 0)
+    return emit(...guardEvents(command, run, { ...before, requestedBy: undefined }, program));
+  const voided: RunEvent = { type: "GateVoided", at, gate: phase.gate.id, differences };
+  return emit(
+    ...followedBy(run, [voided], (state) => guardEvents(command, state, { ...before, state: "checking" }, program)),
+  );
+}
+
+/** Why the approval of a task does not count. Empty if it does. */
+function whyVoid({ outcome, rights, at }: Reading, run: OpenRun, gate: Gate, guard: Guard): readonly string[] {
+  const objection = objectionIn(outcome, guard);
+  if (objection !== "") return [`the task is not safe now: ${objection}`];
+  if (rights?.ok === false) return [`the approver's rights could not be read again: ${rights.failure.message}`];
+  return [...(rights ? lapsedApprovals(run, gate, rights.value, at) : []), ...outdatedApprovals(run, gate, at)];
+}
+
+function guardEvents(command: Reading, run: OpenRun, before: Guard, program: Program): readonly RunEvent[] {
+  const { step, at, outcome, team } = command;
   const objection = objectionIn(outcome, before);
   const check = checkIn(outcome, before);
   const guard = guardAfter(before, objection, check !== "" || isStillAsked(outcome, before));
   const prohibition = `${prohibitionOf(guard.remedy)}: ${objection}\nThis step continues by itself when it is safe.`;
   const isReworded = objection !== "" && outcome.ok && "text" in run.phase && run.phase.text !== prohibition;
-  if (guard.state === before.state && !isReworded) return nothing;
-  if (guard.state === "confirming") {
-    const { irreversible } = guard.remedy;
-    const warning = irreversible && `*Point of no return.* ${irreversible} Continue to see the instruction.`;
-    const text = [check, warning].filter(Boolean).join("\n");
-    const answer: AnswerSpec = guard.remedy.typed ? { type: "string" } : { type: "enum", options: [CONTINUE] };
-    return emit({ type: "AskBegun", at, step, text, answer, guard });
+  if (guard.state === before.state && !isReworded) return [];
+  if (guard.state === "confirming") return [confirmation(command, run, guard, check)];
+  if (guard.state === "approving" && guard.requestedBy !== undefined) {
+    const gate = taskGate(run, { step, at, guard, requestedBy: guard.requestedBy });
+    return [{ type: "GateOpened", at, gate, guard }, ...warnAtGate(gate, run, { team, at })];
   }
   const declared = stepOf(run, step);
-  if (!("manual" in declared)) return nothing;
+  if (!("manual" in declared)) return [];
   const begun = attemptEvaluation(() =>
     instructionOf(declared, { path: step, compiled: stepProgram(program, step), scope: valuesAt(run, step, at), at }),
   );
-  if (!begun.ok) return emit(...fail(run, { step, failure: begun.failure, at, program }));
-  return emit({
-    ...begun.value,
-    guard,
-    ...(guard.state === "withdrawn" && { text: prohibition, annotations: undefined, commands: [] }),
-  });
+  if (!begun.ok) return fail(run, { step, failure: begun.failure, at, program });
+  const withdrawal = guard.state === "withdrawn" && { text: prohibition, annotations: undefined, commands: [] };
+  return [{ ...begun.value, guard, ...withdrawal }];
+}
+
+function confirmation({ step, at }: Reading, run: OpenRun, guard: Guard, check: string): RunEvent {
+  const { irreversible, typed } = guard.remedy;
+  const next = needsSecondPerson(run, guard)
+    ? "Continue to ask a second person for approval."
+    : "Have a second person read this, because sealwatch knows nobody to ask without a configuration. Continue to see the instruction.";
+  const text = [check, irreversible && `*Point of no return.* ${irreversible} ${next}`].filter(Boolean).join("\n");
+  const answer: AnswerSpec = typed ? { type: "string" } : { type: "enum", options: [CONTINUE] };
+  return { type: "AskBegun", at, step, text, answer, guard };
+}
+
+function needsSecondPerson({ readOnly }: OpenRun, { remedy }: Guard): boolean {
+  return remedy.irreversible !== undefined && readOnly !== "onlooker";
 }
 
 /** The diagnosis is consulted again, as after the approval of a call. */
-export function confirmRemedy({ step, at, by }: Command<"answer">, before: Guard): Decision {
-  const guard: Guard = { ...before, state: "checking", revision: before.revision + 1, isConfirmed: true };
+export function confirmRemedy({ step, at, by }: Command<"answer">, run: OpenRun, before: Guard): Decision {
+  const request = needsSecondPerson(run, before) && { requestedBy: withAccounts(by) };
   return emit(
-    { type: "Said", kind: "confirmed", at, text: `${CONFIRMED}: ${guard.title}`, by: personOf(by) },
-    { type: "CheckRequested", at, step, call: guardCall(guard), guard },
+    { type: "Said", kind: "confirmed", at, text: `${CONFIRMED}: ${before.title}`, by: personOf(by) },
+    checkAgain(step, { ...before, isConfirmed: true, ...request }, at),
   );
 }
 
@@ -70,7 +108,8 @@ function isStillAsked({ ok }: Outcome<Values>, { state }: Guard): boolean {
 
 function guardAfter(before: Guard, objection: string, needsCheck: boolean): Guard {
   const mustConfirm = (before.remedy.irreversible !== undefined || needsCheck) && !before.isConfirmed;
-  const state = objection === "" ? (mustConfirm ? "confirming" : "shown") : "withdrawn";
+  const onceConfirmed = before.requestedBy === undefined ? "shown" : "approving";
+  const state = objection === "" ? (mustConfirm ? "confirming" : onceConfirmed) : "withdrawn";
   if (state === before.state) return before;
   return { ...before, state, revision: before.revision + 1, wasShown: before.wasShown || state === "shown" };
 }

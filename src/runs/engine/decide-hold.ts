@@ -21,7 +21,12 @@ export function noteAlert(command: Command<"note-alert">, run: OpenRun, program:
   if (status === "firing" && phase.name === "held")
     return emit(noted, requestCall(run, { path: phase.step, call: phase.call, at, program }));
   const isAtGate = phase.name === "gate" || phase.name === "rechecking";
-  if (!isAtGate || !isHeld({ ...run, alert: status, reopened: false }, phase.gate.plan.danger)) return emit(noted);
+  if (
+    !isAtGate ||
+    phase.guard !== undefined ||
+    !isHeld({ ...run, alert: status, reopened: false }, phase.gate.plan.danger)
+  )
+    return emit(noted);
   const { gate, step } = phase;
   return emit(
     noted,

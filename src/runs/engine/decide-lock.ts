@@ -2,6 +2,7 @@ import { fail } from "./advance.ts";
 import type { Command } from "./commands.ts";
 import { followedBy, emit, lacksRole, nothing, personOf, refusal, refuse, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
+import { guardOf } from "./guard.ts";
 import type { Program } from "./program.ts";
 import type { OpenRun } from "./run.ts";
 
@@ -33,6 +34,8 @@ export function breakLock(command: Command<"break-lock">, run: OpenRun, program:
     return refuse("not-now", "what a call of this run did is not known yet; wait for it, or abort the run");
   const lost: RunEvent = { type: "LockLost", at, by: personOf(by), reason };
   if (phase.name !== "gate" && phase.name !== "rechecking" && phase.name !== "planning") return emit(lost);
+  // A task needs no lock.
+  if (guardOf(phase) !== undefined) return emit(lost);
   const why = `${by.name} took the cluster's lock away: ${reason}`;
   const voided: RunEvent[] =
     phase.name === "planning" ? [] : [{ type: "GateVoided", at, gate: phase.gate.id, differences: [why] }];

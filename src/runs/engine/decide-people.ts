@@ -70,13 +70,13 @@ export function answer(command: Command<"answer">, run: OpenRun, program: Progra
   const phrase = requiredPhrase(run);
   const guard = phase.name === "asking" ? phase.guard : undefined;
   if (guard !== undefined && phrase !== undefined) {
-    if (unquote(command.value) === phrase) return confirmRemedy(command, guard);
+    if (unquote(command.value) === phrase) return confirmRemedy(command, run, guard);
     // A script sends no prompt id. It may still answer "continue", unless the runbook requires the cluster's name.
     if (command.prompt !== undefined || guard.remedy.typed)
       return refuse("phrase", `answer with the cluster's name, exactly: ${phrase}`);
   }
   if (!read.ok) return refuse("answer", `the answer does not fit: ${read.why}`);
-  if (guard !== undefined) return confirmRemedy(command, guard);
+  if (guard !== undefined) return confirmRemedy(command, run, guard);
   const text = `${command.by.name} answered: ${value}`;
   const label = answerLabel(run, command.step, read.value);
   const annotations = withSummary(label && `${command.by.name} answered: ${label}`);

@@ -1,4 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
+import { formatDuration } from "../../lib/duration.ts";
 import { isSame, mayBeSame } from "../../people/access/accounts.ts";
 import { covers, explainDenial, type Actor, type Person } from "../../people/access/person.ts";
 import { fail } from "./advance.ts";
@@ -56,7 +57,9 @@ function excludedAt(run: OpenRun, gate: Gate, at: Timestamp): readonly ExcludedA
   const code = "self-approval";
   const starter: ExcludedApprover = { person: run.startedBy, code, because: "started this run" };
   const assignee: ExcludedApprover = { person: run.assignee, code, because: "is in charge of this run" };
+  const { requestedBy } = gate;
   return [
+    ...(requestedBy === undefined ? [] : [{ person: requestedBy, code, because: "confirmed this step" } as const]),
     ...(gate.notTheStarter || run.origin.surface === "schedule" ? [starter] : []),
     ...(gate.notTheStarter ? [assignee] : []),
     ...countingVotes(gate, at).map(({ by }): ExcludedApprover => ({
@@ -76,7 +79,7 @@ function whyExcluded(by: Person, { person, code, because }: ExcludedApprover): s
 
 /** Whose rights and accounts are looked up again before the call, in the order of `Rights.people`. */
 export function peopleToRecheck(run: OpenRun, gate: Gate): readonly Person[] {
-  return [run.startedBy, run.assignee, ...approversOf(run, gate)];
+  return [gate.requestedBy ?? run.startedBy, run.assignee, ...approversOf(run, gate)];
 }
 
 export function approversOf(run: OpenRun, gate: Gate): readonly Person[] {
@@ -84,18 +87,27 @@ export function approversOf(run: OpenRun, gate: Gate): readonly Person[] {
   return alone === undefined ? gate.votes.map(({ by }) => by) : [alone];
 }
 
-export function brokenBy({ gates }: OpenRun, { id }: Gate): Person | undefined {
+function brokenBy({ gates }: OpenRun, { id }: Gate): Person | undefined {
   return gates.find(({ gate }) => gate.id === id)?.brokenBy;
+}
+
+/** The run may have had no driver for a while. Approvals expire even after the gate was agreed. */
+export function outdatedApprovals(run: OpenRun, gate: Gate, at: Timestamp): readonly string[] {
+  const areTooFew = brokenBy(run, gate) === undefined && countingVotes(gate, at).length < gate.approvals;
+  return areTooFew ? [`the approvals are older than ${formatDuration(gate.votesExpireMs)}`] : [];
 }
 
 /** SAFETY: casts the votes again, as the people are now. Says why each one that would be refused no longer counts. */
 export function lapsedApprovals(run: OpenRun, gate: Gate, rights: Rights, at: Timestamp): readonly string[] {
-  const [startedBy = run.startedBy, assignee = run.assignee, ...approvers] = rights.people;
+  const [requester = run.startedBy, assignee = run.assignee, ...approvers] = rights.people;
   const { breakGlassRole: role } = rights;
   if (brokenBy(run, gate) !== undefined)
     return approvers.flatMap((by) => (role && covers(by.role, role) ? [] : `${by.name} may no longer bypass gates`));
   const { notTheStarter } = gateTerms(gate.plan.danger, { approvals: gate.approvals }, rights.team);
-  const now = { ...gate, notTheStarter: gate.notTheStarter || notTheStarter };
+  const [now, startedBy] =
+    gate.requestedBy === undefined
+      ? [{ ...gate, notTheStarter: gate.notTheStarter || notTheStarter }, requester]
+      : [{ ...gate, requestedBy: requester }, run.startedBy];
   return approvers.flatMap((by, index) => {
     const votes = approvers.slice(0, index).map((earlier) => ({ by: earlier, at }));
     const refused = whyNotApprove({ ...run, startedBy, assignee }, { ...now, votes }, { by, at });
@@ -144,7 +156,9 @@ export function reject(command: Command<"reject">, run: OpenRun, program: Progra
   if (denied !== undefined) return denied;
   const { at, reason } = command;
   const rejected: RunEvent = { type: "GateRejected", at, gate: gate.id, by: personOf(command.by), reason };
-  const failure = refusal(`${command.by.name} rejected the call: ${reason}`);
+  const failure = refusal(
+    `${command.by.name} rejected the ${gate.requestedBy === undefined ? "call" : "task"}: ${reason}`,
+  );
   return emit(...followedBy(run, [rejected], (state) => fail(state, { step: gate.step, failure, at, program })));
 }
 

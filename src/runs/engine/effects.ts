@@ -20,6 +20,8 @@ export type Effect = { readonly key: string; readonly step: string } & (
       readonly watch?: ResolvedCall;
       /** The check is part of a runbook's goal. */
       readonly isGoal?: boolean;
+      /** Whose rights are looked up again, after the approval of a task. */
+      readonly people?: readonly Person[];
     }
   | {
       readonly type: "poll";
@@ -43,7 +45,7 @@ export type Effect = { readonly key: string; readonly step: string } & (
 export function effects(run: OpenRun): readonly Effect[] {
   const [own, stops] = [guardedEffects(run), watchedStops(run)];
   if (stops.length === 0) return own;
-  if (run.phase.name === "rechecking") return own.map((effect) => ({ ...effect, stops }));
+  if (own[0]?.type === "preconditions") return [{ ...own[0], stops }];
   const watch = own.find((effect) => effect.type === "poll");
   const polls = stops.map(({ step, call, everyMs, askedAt, endsBlock }): Effect => {
     return {
@@ -68,8 +70,12 @@ const GUARD_EVERY_MS = 3000;
 /** The step's own effect, and beside it the guard of an open instruction, so that neither delays the other. */
 function guardedEffects(run: OpenRun): readonly Effect[] {
   const { phase } = run;
-  if ((phase.name !== "manual" && phase.name !== "asking") || phase.guard === undefined) return stepEffects(run);
+  if (phase.name === "checking" || !("guard" in phase) || phase.guard === undefined) return stepEffects(run);
   const { step, guard } = phase;
+  if (phase.name === "rechecking") {
+    const people = peopleToRecheck(run, phase.gate);
+    return [{ key: `${run.id}/${phase.gate.id}/approved`, step, type: "read", call: guardCall(guard), people }];
+  }
   const key = `${run.id}/${step}/guard`;
   const watch = phase.name === "manual" && guard.state === "shown" ? phase.watch?.call : undefined;
   return [

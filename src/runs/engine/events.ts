@@ -131,7 +131,8 @@ export type RunEvent = { readonly at: Timestamp } & Annotated &
     | { readonly type: "LockTaken"; readonly step: string; readonly since: Timestamp }
     | { readonly type: "LockLost"; readonly by: Person; readonly reason: string }
     | { readonly type: "PlanRequested"; readonly step: string; readonly call: ResolvedCall }
-    | { readonly type: "GateOpened"; readonly gate: Gate }
+    /** With `guard`, the gate is that of an irreversible task. */
+    | { readonly type: "GateOpened"; readonly gate: Gate; readonly guard?: Guard }
     | { readonly type: "GateVoted"; readonly gate: string; readonly by: Person }
     | { readonly type: "GateRejected"; readonly gate: string; readonly by: Person; readonly reason: string }
     | { readonly type: "GateExpired"; readonly gate: string }

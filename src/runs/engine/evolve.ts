@@ -167,7 +167,7 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
   LockTaken: (run) => ({ ...run, locked: true }),
   LockLost: lockLost,
   PlanRequested: (run, { step, call }) => inPhase(run, { name: "planning", step, call }),
-  GateOpened: (run, { gate }) => gateOpened(run, gate),
+  GateOpened: gateOpened,
   GateVoted: voted,
   GateAgreed: passed,
   GateBroken: passed,
@@ -298,11 +298,14 @@ function cancelBegun(run: OpenRun, event: Extract<RunEvent, { type: "CancelBegun
 /** Gates from version 0.1 do not store `votesExpireMs`. */
 const OLD_VOTES_EXPIRE_MS = 10 * 60_000;
 
-function gateOpened(run: OpenRun, stored: Gate): OpenRun {
+function gateOpened(run: OpenRun, { gate: stored, guard }: Extract<RunEvent, { type: "GateOpened" }>): OpenRun {
   const { groups = [], votesExpireMs = OLD_VOTES_EXPIRE_MS, planHash: hash } = stored as Partial<Gate>;
   const gate: Gate = { ...stored, groups, votesExpireMs, planHash: hash ?? planHash(stored.step, stored.plan) };
   const record: GateRecord = { gate, outcome: "open", brokenBy: undefined, text: undefined, closedAt: undefined };
-  return { ...inPhase(run, { name: "gate", step: gate.step, gate }), gates: [...run.gates, record] };
+  return {
+    ...inPhase(run, { name: "gate", step: gate.step, gate, ...(guard && { guard }) }),
+    gates: [...run.gates, record],
+  };
 }
 
 function voted(run: OpenRun, event: Extract<RunEvent, { type: "GateVoted" }>): OpenRun {

@@ -3,6 +3,7 @@ import type { Site } from "../../vocabulary/site.ts";
 import type { Approvals, Team } from "../../people/access/team.ts";
 import { marksOf, RECOVERY } from "../../runbook/assembly/marks.ts";
 import { chargeDeclarationOf } from "../../runbook/in-charge.ts";
+import { mayBeIrreversible } from "../../runbook/remedy.ts";
 import {
   allSteps,
   definitionPath,
@@ -11,22 +12,23 @@ import {
   stepAtPath,
   type RunbookWithIncludes,
 } from "../../runbook/steps.ts";
-import { gateTerms } from "./gate-terms.ts";
+import { gateTerms, TASK_GATE_TERMS } from "./gate-terms.ts";
 import { isCurrentRound } from "./rounds.ts";
 import type { OpenRun, Phase } from "./run.ts";
 
 export type Dangers = ReadonlyMap<string, { readonly danger: Danger }>;
 
-export type DeclaredGate = Approvals & { readonly path: string; readonly action: string };
+/** The gate of an irreversible task has no `action`. */
+export type DeclaredGate = Approvals & { readonly path: string; readonly action?: string };
 
 /** The gates of a runbook and of those that it includes, the most demanding first. */
 export function declaredGates(book: RunbookWithIncludes, actions: Dangers, team: Team): readonly DeclaredGate[] {
   return allSteps(book)
-    .flatMap(({ path, step }) =>
-      "do" in step
-        ? [{ ...gateTerms(actions.get(step.do)?.danger ?? "observe", step.gate, team), path, action: step.do }]
-        : [],
-    )
+    .flatMap(({ path, step }): readonly DeclaredGate[] => {
+      if ("do" in step)
+        return [{ ...gateTerms(actions.get(step.do)?.danger ?? "observe", step.gate, team), path, action: step.do }];
+      return "manual" in step && step.remedy && mayBeIrreversible(step.remedy) ? [{ ...TASK_GATE_TERMS, path }] : [];
+    })
     .toSorted((left, right) => right.approvals - left.approvals);
 }
 
@@ -40,7 +42,7 @@ export function isExpected(
   gate: DeclaredGate,
 ): boolean {
   const placement = book.site?.placement;
-  if (gate.action.startsWith("kubernetes.") && placement !== undefined && placement.kubernetes === undefined)
+  if (gate.action?.startsWith("kubernetes.") && placement !== undefined && placement.kubernetes === undefined)
     return false;
   if (marksOf(stepAtPath(book, gate.path)).part === RECOVERY.part) return false;
   return chargeDeclarationOf(book.runbook) !== undefined || isUnconditional(book, gate.path);
@@ -65,7 +67,8 @@ export function gatesAhead(run: OpenRun, actions: Dangers, team: Team): readonly
   const isRepeating = steps.some(({ id, status }) => status === "running" && isRepeated(run, id));
   const blocks = [...pending, ...steps.filter(({ id }) => isRepeating && isRepeated(run, id))];
   const paths = [...new Set(blocks.map(({ id }) => definitionPath(id)))];
-  const current = "step" in phase && !GATE_OPENED.has(phase.name) ? definitionPath(phase.step) : undefined;
+  const hasOpened = GATE_OPENED.has(phase.name) || (phase.name === "manual" && phase.guard?.wasShown !== false);
+  const current = "step" in phase && !hasOpened ? definitionPath(phase.step) : undefined;
   return declaredGates(run, actions, team).filter(
     ({ path }) => path === current || paths.some((each) => path === each || path.startsWith(`${each}.`)),
   );

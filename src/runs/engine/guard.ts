@@ -1,5 +1,7 @@
+import type { Timestamp } from "../../lib/clock.ts";
 import { prohibitionOf, REMEDY_CHECK } from "../../vocabulary/manual-remedy.ts";
 import { losesData } from "../../vocabulary/remedy.ts";
+import type { RunEvent } from "./events.ts";
 import type { FinishedRun, Guard, OpenRun, Phase, ResolvedCall } from "./run.ts";
 
 /**
@@ -22,7 +24,17 @@ export function guardOf(phase: Phase): Guard | undefined {
 /** The cluster's name, while the run waits at a point of no return where a person must type it. */
 export function requiredPhrase({ phase, cluster }: OpenRun): string | undefined {
   const remedy = phase.name === "asking" ? phase.guard?.remedy : undefined;
-  return remedy !== undefined && (remedy.typed === true || losesData(remedy.kind)) ? cluster : undefined;
+  return remedy !== undefined && needsPhrase(remedy) ? cluster : undefined;
+}
+
+export function needsPhrase({ typed, kind }: Guard["remedy"]): boolean {
+  return typed === true || losesData(kind);
+}
+
+/** Consults the diagnosis about the task again. */
+export function checkAgain(step: string, before: Guard, at: Timestamp): RunEvent {
+  const guard: Guard = { ...before, state: "checking", revision: before.revision + 1 };
+  return { type: "CheckRequested", at, step, call: guardCall(guard), guard };
 }
 
 export function isWithdrawn(phase: Phase): boolean {

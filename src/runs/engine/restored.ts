@@ -1,10 +1,11 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { RunEvent } from "./events.ts";
+import { checkAgain } from "./guard.ts";
 import type { Gate, OpenRun } from "./run.ts";
 
 /** The run may have gone on after the backup was taken, so each of its later gates says this. */
 export const RESTORE_WARNING =
-  "sealwatch's store was restored from a backup, so this call may have been made already. Check that before you approve.";
+  "sealwatch's store was restored from a backup, so this step may have been done already. Check that before you approve.";
 
 /** What a run that is open in a restored store must record before it goes on. */
 export function afterRestore({ phase }: OpenRun, at: Timestamp): readonly RunEvent[] {
@@ -14,7 +15,9 @@ export function afterRestore({ phase }: OpenRun, at: Timestamp): readonly RunEve
   return [
     said,
     { type: "GateVoided", at, gate: phase.gate.id, differences: ["the store was restored from a backup"] },
-    { type: "PlanRequested", at, step: phase.step, call: phase.gate.plan.call },
+    phase.guard === undefined
+      ? { type: "PlanRequested", at, step: phase.step, call: phase.gate.plan.call }
+      : checkAgain(phase.step, phase.guard, at),
   ];
 }
 

@@ -66,6 +66,8 @@ export type Gate = {
   readonly approvals: number;
   /** Neither the starter nor the person in charge may approve. */
   readonly notTheStarter: boolean;
+  /** Set at the gate of an irreversible task: who confirmed the task. Only this person may not approve it. */
+  readonly requestedBy?: Person;
   /** An approver must be in one of these configured groups. If empty, the role is enough. */
   readonly groups: readonly string[];
   /** How long one approval is valid. */
@@ -152,8 +154,8 @@ export type Phase =
   | { readonly name: "planning"; readonly step: string; readonly call: ResolvedCall }
   /** The call waits until the alert fires again or a person reopens the run. */
   | { readonly name: "held"; readonly step: string; readonly call: ResolvedCall }
-  | { readonly name: "gate"; readonly step: string; readonly gate: Gate }
-  | { readonly name: "rechecking"; readonly step: string; readonly gate: Gate }
+  | { readonly name: "gate"; readonly step: string; readonly gate: Gate; readonly guard?: Guard }
+  | { readonly name: "rechecking"; readonly step: string; readonly gate: Gate; readonly guard?: Guard }
   | {
       readonly name: "attempted";
       readonly step: string;
@@ -197,12 +199,14 @@ export type StepEnd = Annotated & {
 /** The state of a manual step with a remedy. Only in state `shown` does the phase have its text and commands. */
 export type Guard = {
   readonly remedy: RenderedRemedy;
-  readonly state: "checking" | "confirming" | "shown" | "withdrawn";
+  readonly state: "checking" | "confirming" | "approving" | "shown" | "withdrawn";
   /** Increases with every change of `state`, because people must be told of each change. */
   readonly revision: number;
   /** The step's own title. While the step is withdrawn, its record has the prohibition as its title. */
   readonly title: string;
   readonly isConfirmed: boolean;
+  /** Who confirmed an irreversible task, until a second person has approved it. */
+  readonly requestedBy?: Person | undefined;
   readonly wasShown: boolean;
 };
 

@@ -38,6 +38,8 @@ export type GateView = {
   readonly approvals: number;
   readonly approvedBy: readonly string[];
   readonly notTheStarter: boolean;
+  /** Set if the gate is that of an irreversible task: who confirmed the task, and so may not approve it. */
+  readonly requestedBy?: string;
   /** Approvers must be in one of these groups; empty if the role is enough. */
   readonly groups: readonly string[];
   /** What an approval is bound to. People compare the first 12 characters. */
@@ -126,7 +128,7 @@ export function viewGate(gate: Gate): GateView {
   return {
     id: gate.id,
     step: gate.step,
-    ask: `${plan.call.name} on cluster ${plan.cluster}`,
+    ask: `${gate.requestedBy === undefined ? plan.call.name : "an irreversible task"} on cluster ${plan.cluster}`,
     call: plan.explain.call,
     facts: plan.preconditions.map(({ text }) => text),
     cost: plan.explain.cost,
@@ -135,6 +137,7 @@ export function viewGate(gate: Gate): GateView {
     approvals: gate.approvals,
     approvedBy: gate.votes.map((vote) => vote.by.name),
     notTheStarter: gate.notTheStarter,
+    ...(gate.requestedBy && { requestedBy: gate.requestedBy.name }),
     groups: gate.groups,
     planHash: gate.planHash,
     phrase: gate.phrase,
@@ -213,7 +216,8 @@ function guardedPhaseView(phase: OpenRun["phase"]): Partial<RunView> {
   if (guard === undefined) return {};
   if (guard.state === "checking") return { guard, stateText: "checking that the next step is safe" };
   if (guard.state === "confirming") return { guard, stateText: "waiting for a confirmation", nextActor: "a responder" };
-  if (guard.state === "shown") return { guard };
+  if (phase.name === "rechecking") return { guard, stateText: "approved; checking that the step is still safe" };
+  if (guard.state !== "withdrawn") return { guard };
   const nextActor = "a responder, who fixes what makes it unsafe";
   return { guard, stateText: prohibitionOf(guard.remedy), nextActor, choices: ["skip", "abort"] };
 }
@@ -253,6 +257,7 @@ function whoApproves(gate: Gate, run: OpenRun): string {
   const people = `${missing} more ${role}${missing === 1 ? "" : "s"}`;
   const from = gate.groups.length === 0 ? "" : ` of ${gate.groups.join(" or ")}`;
   const already = gate.votes.length === 0 ? "" : `, after ${gate.votes.map((vote) => vote.by.name).join(" and ")}`;
+  if (gate.requestedBy !== undefined) return `${people}, not ${gate.requestedBy.name}`;
   const drivers = driverNames(run).join(" or ");
   if (drivers === "") return `${people}${from}${already}`;
   if (gate.notTheStarter) return `${people}${from}, not ${drivers}${already}`;

@@ -7,6 +7,7 @@ import { canonicalJson } from "../../lib/json.ts";
 import type { Person } from "../../people/access/person.ts";
 import type { Team } from "../../people/access/team.ts";
 import type { OperatorSession } from "../../vault/cluster.ts";
+import { REMEDY_CHECK } from "../../vocabulary/manual-remedy.ts";
 import type { Command, Outcome, Rights, RunCommand, StopReading } from "../engine/commands.ts";
 import type { Effect } from "../engine/effects.ts";
 import { summarizeFailure, withFullStop } from "../engine/failure-summary.ts";
@@ -39,6 +40,7 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
         type: "record-check",
         step: effect.step,
         ...(await readCheck(effect, deps)),
+        ...(await readPeople(effect, deps)),
         at: clock.now(),
       };
     case "poll":
@@ -103,6 +105,14 @@ async function readCheck(
   });
   if (watch === undefined || !outcome.ok || outcome.value["objection"] === "") return { outcome };
   return { outcome, watched: await outcomeOf(() => read(watch, deps)) };
+}
+
+async function readPeople(
+  { call, people }: Extract<Effect, { type: "read" }>,
+  { team, readRights }: EffectDeps,
+): Promise<Pick<Command<"record-check">, "team" | "rights">> {
+  if (call.name !== REMEDY_CHECK) return {};
+  return { team: team?.(), ...(people && readRights && { rights: await outcomeOf(() => readRights(people)) }) };
 }
 
 async function poll(

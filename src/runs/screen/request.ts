@@ -93,11 +93,16 @@ export function quotedReason(run: AnyRun): string | undefined {
   return typeof reason === "string" && reason !== "" ? `"${reason}"` : undefined;
 }
 
+/** What a gate approves, as a label. */
+export function subjectOf({ requestedBy }: { readonly requestedBy?: unknown }): "Call" | "Task" {
+  return requestedBy === undefined ? "Call" : "Task";
+}
+
 export function approvalRequestOf(run: AnyRun, gate: Gate): ApprovalRequest {
   const [step, plan] = [recordIdOf(run, gate), gate.plan];
   const facts = plan.preconditions.filter((fact) => !fact.ok || fact.warning === true).map(({ text }) => text);
   return {
-    who: run.assignee.name,
+    who: (gate.requestedBy ?? run.assignee).name,
     why: quotedReason(run) ?? run.runbook.title,
     warnings: [...(run.drill ? [DRILL_WARNING] : []), ...facts],
     meanwhile: briefingOf(run, step).meanwhile || undefined,
@@ -111,7 +116,8 @@ export function helpOf(run: OpenRun): readonly HelpPart[] {
   const { escalate } = run.runbook;
   const step = "step" in run.phase ? run.phase.step : "";
   // A step's help may repeat its instruction, so the help is shown only while the instruction is.
-  const { help = "" } = (guardOf(run.phase)?.state ?? "shown") === "shown" ? briefingOf(run, step) : {};
+  const briefing = briefingOf(run, step);
+  const { help = "" } = ((guardOf(run.phase) ?? briefing.guard)?.state ?? "shown") === "shown" ? briefing : {};
   return [
     ...(help === "" ? [] : [{ title: "Troubleshooting", text: formatRunText(run, help, step) }]),
     { title: "Escalation", text: formatWritten(escalate) },

@@ -61,7 +61,7 @@ export function confirmGateModal({ run, gate, location, now }: ConfirmGateForm):
     section(
       `:warning: *${line(stepTitle(run, gate.step))}*\n${describeRequest(run, gate)}\n${describeRequirement(gate, run)}`,
     ),
-    ...planBlocks(gate.plan),
+    ...planBlocks(gate),
     ...differenceBlocks(gate),
     ...voteBlocks(gate),
     context(
@@ -70,7 +70,7 @@ export function confirmGateModal({ run, gate, location, now }: ConfirmGateForm):
       countdownTo(gate.expiresAt, now).text,
     ),
     field(BLOCKS.phrase, "Type the cluster's name", {
-      hint: "Exactly as shown above. The facts are checked again after the last approval; if any has changed, the call is not made.",
+      hint: "Exactly as shown above. The facts are checked again after the last approval; if any has changed, the approval is void.",
     }),
   ]);
 }

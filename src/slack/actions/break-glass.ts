@@ -27,7 +27,7 @@ export const breakGlass: ButtonHandler = async (bot, { value, triggerId, locatio
   });
 
 export function breakGlassModal({ run, gate }: FoundGate, location: MessageLocation): types.ModalView {
-  const { plan, planHash } = gate;
+  const { planHash } = gate;
   const metadata = { ...NO_METADATA, runId: run.id, what: gate.id, plan: writePlan(planHash), ...metadataOf(location) };
   const people = gate.approvals === 1 ? "another person" : `${gate.approvals} people`;
   return modal(VIEWS.breakGlass, { title: "Break-glass", submit: "Bypass the gate" }, metadata, [
@@ -35,7 +35,7 @@ export function breakGlassModal({ run, gate }: FoundGate, location: MessageLocat
       `:rotating_light: *You alone* are bypassing a gate that requires ${people}. This is announced in the channel, with your reason.`,
     ),
     section(`*${line(stepTitle(run, gate.step))}*\n${describeRequest(run, gate)}`),
-    ...planBlocks(plan),
+    ...planBlocks(gate),
     field(BLOCKS.reason, "Why is it necessary to act alone?", { multiline: true }),
     field(BLOCKS.phrase, "Type the cluster's name", { hint: "Exactly as shown above." }),
   ]);

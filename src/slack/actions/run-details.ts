@@ -32,7 +32,7 @@ export const showDetails = runModalButton({ title: "Details", role: "viewer", ve
       ? []
       : [
           section(describeRequirement(gate, run)),
-          ...planBlocks(gate.plan),
+          ...planBlocks(gate),
           context(`plan ${code(gate.planHash.slice(0, 12))}`, `runbook ${code(gate.plan.runbookDigest.slice(0, 12))}`),
         ]),
     // The channel may have got the request without its log text.

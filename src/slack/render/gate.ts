@@ -5,7 +5,7 @@ import { recordIdOf } from "../../runs/engine/rounds.ts";
 import type { Gate, GateRecord, Plan, PreconditionValue } from "../../runs/engine/run.ts";
 import { hasWarned } from "../../runs/engine/approver-shortage.ts";
 import { driverNames, viewRun } from "../../runs/engine/view.ts";
-import { approvalRequestOf } from "../../runs/screen/request.ts";
+import { approvalRequestOf, subjectOf } from "../../runs/screen/request.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
 import { adviceBlocks } from "./advice.ts";
 import { buttons, context, section, type Block, type Button, type Content } from "./content.ts";
@@ -35,7 +35,7 @@ export function gateMessage(message: GateMessage): Content {
     ? `${mentions(approvers.first)} :lock: *Approval needed:* ${title}`.trim()
     : `${outcomeHead(record)}: ${title}`;
   const text = `${formatModePrefix(run)}${head} on ${line(run.cluster, 100)}`;
-  const call = `*Call* ${code(gate.plan.explain.call)}`;
+  const call = `*${subjectOf(gate)}* ${code(gate.plan.explain.call)}`;
   const { meanwhile } = approvalRequestOf(run, gate);
   const aside = meanwhile === undefined ? [] : [section(`*Meanwhile*\n${runText(run, meanwhile, gate.step)}`)];
   if (!isPending) {
@@ -88,10 +88,11 @@ function question({ run, record: { gate }, breakGlass, now }: GateMessage): read
 }
 
 /** A gate with a phrase to type opens a form. Any other asks for confirmation, in case of a slip of the thumb. */
-function approveButton({ phrase, plan }: Gate, value: string, drill: boolean): Button {
+function approveButton(gate: Gate, value: string, drill: boolean): Button {
+  const { phrase, plan } = gate;
   if (phrase !== undefined) return { action: ACTIONS.confirmGate, text: "Approve…", value, style: "danger" };
   const text = `${drill ? `${DRILL_WARNING}\n` : ""}${plan.explain.call}\nCluster ${plan.cluster}, ${plan.danger}. ${plan.explain.cost}`;
-  const confirm = { title: "Approve this call?", text, yes: "Approve" };
+  const confirm = { title: `Approve this ${subjectOf(gate).toLowerCase()}?`, text, yes: "Approve" };
   return { action: ACTIONS.approve, text: "Approve", value, style: "primary", confirm };
 }
 
@@ -110,6 +111,7 @@ export function describeRequirement(gate: Gate, run: AnyRun): string {
       : "";
   const from = gate.groups.length === 0 ? "" : ` of ${gate.groups.map((group) => line(group, 80)).join(" or ")}`;
   const typed = gate.phrase === undefined ? "" : `, each typing the cluster's name ${code(gate.phrase, 100)}`;
+  if (gate.requestedBy !== undefined) return `An approver other than ${bold(gate.requestedBy.name)} must approve.`;
   return `${people}${from}${notStarter} must approve${typed}.${describeStarterRule(gate, run)}`;
 }
 
@@ -129,7 +131,11 @@ export function describeShortage({ groups }: Gate, { shortage }: Approvers): str
   return `*${shortage.able === 0 ? "No one" : "Too few"} ${of} can answer in Slack${why.length === 0 ? "*" : `:* ${why.join(", ")}`}`;
 }
 
-export function planBlocks(plan: Plan): readonly Block[] {
+export function planBlocks(gate: Gate): readonly Block[] {
+  const { plan } = gate;
+  const cost = `*Cost* ${line(plan.explain.cost, LONGEST)}`;
+  if (gate.requestedBy !== undefined)
+    return [section(`*Task* ${code(plan.explain.call)}\n*Cluster* ${code(plan.cluster, 100)}\n${cost}`)];
   const where = plan.clusterId === undefined ? "its id is unknown" : `id ${code(plan.clusterId, 80)}`;
   const node = plan.call.with["node"];
   return [
@@ -139,7 +145,7 @@ export function planBlocks(plan: Plan): readonly Block[] {
         ...(typeof node === "string" ? [`*Node* ${code(node, 100)}`] : []),
         `*Cluster* ${code(plan.cluster, 100)} (${where})`,
         `*Danger* ${describeDanger(plan)}`,
-        `*Cost* ${line(plan.explain.cost, LONGEST)}`,
+        cost,
         `*Proof of success* ${line(plan.explain.proof, LONGEST)}`,
       ].join("\n"),
     ),

@@ -90,14 +90,15 @@ function gateOf(run: AnyRun, record: GateRecord, runContext: RunContext): Desire
   const approvers = run.status === "open" && isAwaitingApproval(run, record) ? approversOf(run, gate) : NO_APPROVERS;
   const { first, inGroups = [] } = approvers;
   const asked = first.every(isMemberId) ? first : [...first, ...inGroups];
+  const requester = gate.requestedBy ?? run.assignee;
   return {
     key: KEYS.gate(run.id, gate.id),
     mode: "live",
     urgent: true,
     broadcast: gate.plan.danger === "destructive",
     direct: {
-      to: asked.filter((id) => id !== memberIdOf(run.assignee, runContext)),
-      text: `:lock: ${bold(run.assignee.name)} needs your approval: ${line(stepTitle(run, recordIdOf(run, gate)))}`,
+      to: asked.filter((id) => id !== memberIdOf(requester, runContext)),
+      text: `:lock: ${bold(requester.name)} needs your approval: ${line(stepTitle(run, recordIdOf(run, gate)))}`,
     },
     ...gateMessage({ run, record, approvers, breakGlass, now }),
   };

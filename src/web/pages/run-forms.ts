@@ -10,7 +10,7 @@ import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun, type RunChoice, type RunView } from "../../runs/engine/view.ts";
 import type { Blocker } from "../../runs/screen/blocker.ts";
 import { exitLabels, mayReportDone, skipConsequence } from "../../runs/screen/exits.ts";
-import { answerOptions } from "../../runs/screen/request.ts";
+import { answerOptions, subjectOf } from "../../runs/screen/request.ts";
 import { LONGEST_TEXT } from "../requests.ts";
 import type { SignIn } from "../sign-in/sign-in.ts";
 import { valueField } from "./fields.ts";
@@ -47,7 +47,7 @@ export function approveForm(run: OpenRun, gate: Gate, { actor, now }: FormContex
   const id = `approve-${gate.id}`;
   const guard =
     gate.phrase === undefined
-      ? html`<label class="tick"><input type="checkbox" id="${id}" required /> I have read the call and its cost</label>`
+      ? html`<label class="tick"><input type="checkbox" id="${id}" required /> I have read the ${subjectOf(gate).toLowerCase()} and its cost</label>`
       : phraseField(id, gate.phrase);
   const hidden = { type: "approve", gateId: gate.id, planHash: gate.planHash };
   return form(
@@ -133,7 +133,7 @@ export function rejectForm({ id: runId }: OpenRun, gate: Gate, formContext: Form
   return collapsedForm(
     { runId, key, button: "Reject", hidden: { type: "reject", gateId: gate.id }, isButton: true },
     formContext,
-    textField(`${key}-reason`, "reason", "Why must this call not be made?", typed),
+    textField(`${key}-reason`, "reason", "Why must this not be done?", typed),
   );
 }
 

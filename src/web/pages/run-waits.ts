@@ -16,7 +16,7 @@ import {
 import type { Blocker } from "../../runs/screen/blocker.ts";
 import { adviceOf, progressText } from "../../runs/screen/failure.ts";
 import { labelledChoices } from "../../runs/screen/exits.ts";
-import { currentTitle, helpOf, approvalRequestOf, taskOf } from "../../runs/screen/request.ts";
+import { currentTitle, helpOf, approvalRequestOf, subjectOf, taskOf } from "../../runs/screen/request.ts";
 import { nextOf, stateSentence, type ScreenContext } from "../../runs/screen/screen.ts";
 import {
   answerForm,
@@ -81,14 +81,14 @@ function gatePanel(run: OpenRun, open: Gate, offer: FormContext): Html {
     <p><b>${who} asks: ${inline(currentTitle(run))}.</b> ${why}</p>
     ${warnings.map((warning) => html`<p class="banner warn">${inline(warning)}</p>`)}
     ${gate.differences.length > 0 && html`<p><b>Changed since the earlier approval, which no longer counts:</b></p>${list(gate.differences)}`}
-    <p><b>Call</b> ${inline(gate.call)}</p>
+    <p><b>${subjectOf(gate)}</b> ${inline(gate.call)}</p>
     <p><b>Cost</b> ${inline(gate.cost)}</p>
     ${approveForm(run, open, offer)}${rejectForm(run, open, offer)}${adviceBlock(run)}
     ${meanwhile !== undefined && html`<p><b>Meanwhile</b></p>${prose(formatRunText(run, meanwhile, gate.step))}`}
     <dl><dt>Action</dt><dd>${inline(gate.ask)} <span class="soft">${gate.danger}</span></dd>
-      <dt>Preconditions</dt><dd><details id="preconditions-${gate.id}"><summary id="preconditions-${gate.id}-summary">${gate.facts.length} checked</summary>${list(gate.facts)}</details></dd>
+      ${gate.requestedBy === undefined && html`<dt>Preconditions</dt><dd><details id="preconditions-${gate.id}"><summary id="preconditions-${gate.id}-summary">${gate.facts.length} checked</summary>${list(gate.facts)}</details></dd>`}
       <dt>Proof</dt><dd>${inline(gate.proof)}</dd>
-      <dt>Approvals</dt><dd><b>${gate.approvedBy.length} of ${gate.approvals}</b>${gate.approvedBy.length > 0 && ` (${gate.approvedBy.join(", ")})`}${gate.notTheStarter && ", not from the person who started the run or is in charge of it"}${gate.groups.length > 0 && html`, from ${gate.groups.join(" or ")}`}</dd>
+      <dt>Approvals</dt><dd><b>${gate.approvedBy.length} of ${gate.approvals}</b>${gate.approvedBy.length > 0 && ` (${gate.approvedBy.join(", ")})`}${gate.notTheStarter && ", not from the person who started the run or is in charge of it"}${gate.requestedBy !== undefined && `, not from ${gate.requestedBy}`}${gate.groups.length > 0 && html`, from ${gate.groups.join(" or ")}`}</dd>
       ${onCall.length > 0 && html`<dt>On call, and may approve</dt><dd>${onCall.map(({ name }) => name).join(", ")}</dd>`}
       ${gate.phrase !== undefined && html`<dt>Phrase to type</dt><dd><code>${gate.phrase}</code></dd>`}
       <dt>Plan</dt><dd><code>${gate.planHash.slice(0, 12)}</code> <span class="soft">an approval counts for this plan only: compare it with the one shown where you approve</span></dd>

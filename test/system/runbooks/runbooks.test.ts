@@ -7,6 +7,7 @@ import { findSecret } from "../../../src/lib/secret.ts";
 import { isRequired } from "../../../src/vocabulary/vault-policy.ts";
 import type { Library } from "../../../src/runbook/library.ts";
 import { lintRunbook } from "../../../src/runbook/lint.ts";
+import { mayBeIrreversible } from "../../../src/runbook/remedy.ts";
 import type { Runbook, Step } from "../../../src/runbook/schema.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
 import { positionOf } from "../../support/position.ts";
@@ -35,14 +36,7 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
     const tasks = allSteps({ runbook: bookOf(text), included: {} }).flatMap(({ step }) =>
       "manual" in step && step.remedy !== undefined && losesData(step.remedy.kind) ? [step] : [],
     );
-    const typed = tasks.filter(({ remedy }) => remedy?.typed !== undefined);
-    // The next step is "peers-json" only after "stop-survivors" was done.
-    const follows = (
-      { when = "" }: (typeof tasks)[number],
-      { id, when: earlier = "" }: (typeof tasks)[number],
-    ): boolean =>
-      when.includes(`has(steps.${id})`) || (when.includes('"peers-json"') && earlier.includes('"stop-survivors"'));
-    const unconfirmed = tasks.filter((task) => !typed.some((each) => each.id === task.id || follows(task, each)));
+    const unconfirmed = tasks.filter(({ remedy }) => remedy?.typed === undefined);
 
     expect([...unconfirmed, ...tasks.filter(({ rollback }) => rollback === undefined)].map(({ id }) => id)).toEqual([]);
   });
@@ -57,6 +51,21 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
     );
 
     expect(undeclared.map(({ path }) => path)).toEqual([]);
+  });
+
+  it("puts a second person before every command that wipes, restores or writes peers.json (P23)", () => {
+    const irreversible =
+      /snapshot restore|rejoinCommand\(|peersCommand\(|unarchiveCommand\(|delete pvc|mv vault\.db|rm -rf? \//u;
+    const alone = allSteps({ runbook: bookOf(text), included: {} }).filter(
+      ({ step }) =>
+        "manual" in step &&
+        irreversible.test(JSON.stringify(step.commands)) &&
+        // These disks belong to no running node, and the task deletes nothing.
+        step.id !== "old_disks" &&
+        !(step.remedy && mayBeIrreversible(step.remedy)),
+    );
+
+    expect(alone.map(({ path }) => path)).toEqual([]);
   });
 
   it("holds nothing that looks like a secret", () => {

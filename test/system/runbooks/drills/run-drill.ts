@@ -167,6 +167,7 @@ function handlerFor(loaded: LoadedRun, script: Script): StepHandler {
   const path = run.status === "open" && "step" in run.phase ? run.phase.step : "";
   const guard = viewRun(run).guard?.state;
   if (guard === "confirming") return answeredBy("alice", viewRun(run).question?.phrase ?? CONTINUE);
+  if (guard === "approving") return approvedBy("bob");
   const step = guard === "withdrawn" ? `${path} withdrawn` : path;
   const handler = script[step] ?? script[step.replaceAll(/\[\d+\]/gu, "")];
   if (handler === undefined) throw new Error(`nobody knows what to do: ${standing(loaded)}`);
