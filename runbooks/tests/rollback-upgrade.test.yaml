@@ -185,6 +185,7 @@ tests:
       - { at: loss, answer: everything since the snapshot is lost }
       - { at: stop_all, after: 3s, skip: they are as good as stopped }
       - { at: first, after: 6s, skip: it is initialised already }
+      - { at: restore, answer: prod }
       - { at: reopen, after: 6s, skip: they are on their way }
       - { at: led, after: 4m, retry: true }
       - { at: data, skip: nobody is here }

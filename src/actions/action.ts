@@ -103,6 +103,8 @@ export type Action<N extends string = string, I extends z.ZodObject = z.ZodObjec
   readonly summary: string;
   readonly danger: Exclude<Danger, "observe">;
   readonly effect: "idempotent" | "once";
+  /** The administrator has declared that it only tells another service about the run, so it has no gate. */
+  readonly isNotification?: true;
   /** What the action does to nodes. The web UI hides a runbook's outline while the diagnosis forbids this remedy. */
   readonly remedy?: ForbiddableRemedy;
   /**

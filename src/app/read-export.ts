@@ -7,7 +7,7 @@ import { exportRun, exportText } from "../runs/export/export-file.ts";
 import { readImpact } from "../runs/export/impact.ts";
 import { exportMarkdown } from "../runs/export/markdown.ts";
 import { reportRun } from "../runs/export/report.ts";
-import { logMaskOf } from "../runs/screen/log-mask.ts";
+import { logMaskOf } from "../runs/engine/log-mask.ts";
 import type { ExportFormat } from "../web/sources.ts";
 import { openPrometheus } from "./open-prometheus.ts";
 import type { Core } from "./core.ts";

@@ -31,6 +31,7 @@ function* mistakesOf(call: Call): Generator<Mistake> {
   if (kind === undefined) yield [["name"], "this call does nothing: give it `request` (Vault), `http` or `program`"];
   if (second !== undefined) yield [[second], `\`${kind}\` is given already; a call is one request or one program`];
   yield* checkReading(call);
+  yield* checkNotification(call);
   yield* checkInputs(call);
   yield* checkCallTargets(call, call, []);
   if (call.proof !== undefined) yield* checkCallTargets(call, call.proof, ["proof"]);
@@ -54,6 +55,19 @@ function* checkReading({ danger, request, http, proof, deliver, repeatable }: Ca
     yield [["http", "method"], `${why}, so it must be GET; give it another \`danger\``];
   if (deliver !== undefined) yield [["deliver"], `${why}, so it cannot deliver; give it another \`danger\``];
   if (proof !== undefined) yield [["proof"], "a `reading` call has no effect to prove; remove `proof`"];
+}
+
+function* checkNotification(call: Call): Generator<Mistake> {
+  if (call.danger !== "notification") return;
+  for (const key of ["request", "program", "deliver"] as const)
+    if (call[key] !== undefined)
+      yield [
+        [key],
+        "a notification needs no approval, so it can only be an `http` request; give this call another `danger`",
+      ];
+  const unread = "the run does not wait for a notification, and reads nothing from it";
+  if (call.proof !== undefined) yield [["proof"], `${unread}; remove \`proof\``];
+  if (Object.keys(call.outputs).length > 0) yield [["outputs"], `${unread}; remove \`outputs\``];
 }
 
 const BUILT_IN = ["cluster", "node", "address"];

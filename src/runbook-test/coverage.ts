@@ -1,7 +1,7 @@
 import { marksOf } from "../runbook/assembly/marks.ts";
 import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import { stepKind, type CausesStep, type Step, type StepKind } from "../runbook/schema.ts";
-import { allSteps, definitionPath, stepAtPath } from "../runbook/steps.ts";
+import { allSteps, definitionPath, isEndPath, stepAtPath } from "../runbook/steps.ts";
 import { sentencesOf } from "../runbook/text.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { evolve, initialRun } from "../runs/engine/evolve.ts";
@@ -35,7 +35,7 @@ export function branchesOf({ runbook, extends: base }: Pick<CatalogEntry, "runbo
     return part === undefined && (base === undefined || addedAt !== undefined);
   });
   const branches = steps.flatMap(({ path, step }) =>
-    (ofMarked(step) ?? ofStep(step)).map((branch) => `${path}: ${branch}`),
+    (isEndPath(path) ? ["ran"] : (ofMarked(step) ?? ofStep(step))).map((branch) => `${path}: ${branch}`),
   );
   return steps.some(({ step }) => MAY_WAIT.has(stepKind(step))) ? [...branches, "run: aborted"] : branches;
 }
@@ -68,7 +68,9 @@ function likelyCauses({ causes }: CausesStep): readonly string[] {
 }
 
 export function coverageOf(entry: CatalogEntry, plays: readonly (readonly RunEvent[])[]): Coverage {
-  const all = branchesOf(entry);
+  const notifications = plays.flat().flatMap((event) => (event.type === "Said" && event.queued?.step) || []);
+  const gates = new Set(notifications.flatMap((step) => BRANCHES.do.map((each) => `${definitionPath(step)}: ${each}`)));
+  const all = branchesOf(entry).filter((branch) => !gates.has(branch));
   const seen = new Set(plays.flatMap((events) => takenBy(events, entry)));
   return { taken: all.filter((branch) => seen.has(branch)), missed: all.filter((branch) => !seen.has(branch)) };
 }
@@ -103,6 +105,8 @@ function takenAt(run: OpenRun, event: RunEvent, entry: CatalogEntry): readonly s
     case "GateExpired":
     case "GateVoided":
       return run.gates.flatMap(({ gate }) => (gate.id === event.gate ? at(gate.step, GATE[event.type]) : []));
+    case "Said":
+      return event.queued === undefined ? [] : at(event.queued.step, "ran");
     case "CancelBegun":
       return ["run: aborted"];
     default:

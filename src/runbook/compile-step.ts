@@ -7,7 +7,7 @@ import type { Scope, ValueType } from "./expression/types.ts";
 import type { CompiledRemedy } from "./remedy.ts";
 import type { CausesStep, CheckStep, DoStep, ForEachStep, ManualStep, Runbook, Step, WaitStep } from "./schema.ts";
 import { calledBy, scopeOf, withResult, type Declarations, type ScopeSource } from "./scope.ts";
-import { asidesOf, ownGoalSteps, ownSteps, type OwnStep } from "./steps.ts";
+import { asidesOf, isEndPath, ownGoalSteps, ownSteps, type OwnStep } from "./steps.ts";
 
 /** A compiled step with its expressions and their problems. Do NOT run it if there are problems. */
 export type StepCompilation = OwnStep &
@@ -48,7 +48,7 @@ function shareScopes(source: ScopeSource): (own: OwnStep) => Scopes {
   return (own) => {
     const text = withNames(JSON.stringify(own.step), source.runbook.names ?? {});
     const before = own.before.filter(({ id }) => text.includes(id));
-    const key = JSON.stringify([before.map(({ id }) => id), own.loops.map(({ id }) => id)]);
+    const key = JSON.stringify([before.map(({ id }) => id), own.loops.map(({ id }) => id), isEndPath(own.path)]);
     const scope = share(key, () => scopeOf({ ...own, before }, source));
     const after = `${key} ${calledBy(own.step)?.name}`;
     return { before: scope, after: share(after, () => withResult(scope, own.step, source)) };

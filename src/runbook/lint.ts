@@ -16,7 +16,7 @@ import type { RunbookProblem } from "./field-compiler.ts";
 import { deadButton } from "./rules/buttons.ts";
 import { actionInCheck, unknownAction, withInputs } from "./rules/calls.ts";
 import { loopTooDeep, onCancelRule, unreachableStep } from "./rules/control-flow.ts";
-import { lockNone, missingRollback, unknownGroup, weakGate } from "./rules/dangers.ts";
+import { lockNone, missingRollback, notificationRule, unknownGroup, weakGate } from "./rules/dangers.ts";
 import { expressionType, quotedInCommand, useBeforeExists } from "./rules/expressions.ts";
 import { brokenFormatting } from "./rules/formatting.ts";
 import {
@@ -60,6 +60,7 @@ export const rules: readonly Rule[] = [
   missingInputCluster,
   missingRollback,
   nameHides,
+  notificationRule,
   onCancelRule,
   quotedInCommand,
   remedyNode,

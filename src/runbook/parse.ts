@@ -148,7 +148,7 @@ const SCHEMAS: Readonly<Record<StepKind, z.ZodObject>> = {
   forEach: Loop,
 };
 
-const CANCEL_KINDS = ["check", "say"] as const;
+const CANCEL_KINDS = ["check", "say", "do"] as const;
 
 function chooseSchema(union: z.ZodUnion, value: unknown): z.ZodType | string | undefined {
   if (union.options === Stops.options) return Stops.options[Array.isArray(value) ? 1 : 0];

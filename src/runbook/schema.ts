@@ -186,8 +186,8 @@ export const Step = z.union([
   ForEachStep,
 ]);
 
-/** After an abort a run may only check and report: nothing that needs approval, and no waiting. */
-export const CancelStep = z.union([CheckStep, SayStep]);
+/** After an abort a run may only check, report and notify: nothing that needs approval, and no waiting. */
+export const CancelStep = z.union([CheckStep, SayStep, DoStep]);
 
 const OnCancel = z.strictObject({
   timeout: Interval.prefault("2m").describe("The run ends after this time even if steps are left; at most 2m."),
@@ -195,7 +195,7 @@ const OnCancel = z.strictObject({
     .array(CancelStep)
     .min(1)
     .max(20)
-    .describe("Checks and messages: in what state the cluster was left, and what people must undo."),
+    .describe("Checks, messages and notifications: in what state the cluster was left, and what people must undo."),
 });
 
 /** One thing that must be true for a run to end as resolved. */
@@ -275,6 +275,14 @@ export const Runbook = z.strictObject({
     .describe("Checks that are run again before a run ends as resolved. Unless all hold, it ends as stopped."),
   steps: z.array(Step).min(1).max(100).describe("What is done, in order."),
   onCancel: OnCancel.optional().describe("What is checked and reported when a run is aborted."),
+  onEnd: z
+    .array(DoStep.pick({ id: true, title: true, when: true, onFailure: true, do: true, with: true }))
+    .min(1)
+    .max(5)
+    .optional()
+    .describe(
+      "Notifications that are sent however a run ends. They can read `outcome`: resolved, stopped, failed or aborted.",
+    ),
 });
 
 export type CheckStep = z.infer<typeof CheckStep>;

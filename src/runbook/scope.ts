@@ -6,7 +6,7 @@ import type { ExpressionValues } from "./expression/evaluate.ts";
 import { RESERVED_NAMES, TYPE_NAMES, zodObjectType, type Scope, type ValueType } from "./expression/types.ts";
 import type { ValueSpec } from "./input-value.ts";
 import type { ForEachStep, Runbook, Step } from "./schema.ts";
-import type { OwnStep } from "./steps.ts";
+import { isEndPath, type OwnStep } from "./steps.ts";
 
 export type CheckDeclaration = {
   readonly input: z.ZodObject;
@@ -14,7 +14,10 @@ export type CheckDeclaration = {
   readonly sentence?: (result: ExpressionValues, input: ExpressionValues) => string;
 };
 
-type ActionDeclaration = CheckDeclaration & { readonly danger: Exclude<Danger, "observe"> };
+type ActionDeclaration = CheckDeclaration & {
+  readonly danger: Exclude<Danger, "observe">;
+  readonly isNotification?: true;
+};
 
 /** The checks and actions that runbooks may name. The registry of actions has this shape. */
 export type Declarations = {
@@ -33,7 +36,10 @@ export type ScopeSource = {
 const BUILT_IN: Scope = Object.fromEntries(Object.keys(BUILT_IN_NAMES).map((name) => [name, "string"]));
 
 /** A step's expressions may read `inputs`, the results of earlier `steps`, and the items of enclosing loops. */
-export function scopeOf({ before, loops }: Pick<OwnStep, "before" | "loops">, source: ScopeSource): Scope {
+export function scopeOf(
+  { before, loops, path = "" }: Pick<OwnStep, "before" | "loops"> & { readonly path?: string },
+  source: ScopeSource,
+): Scope {
   const { runbook, items } = source;
   const results = before.flatMap((step): [string, ValueType][] => {
     const type = resultType(step, source);
@@ -44,6 +50,7 @@ export function scopeOf({ before, loops }: Pick<OwnStep, "before" | "loops">, so
     ...BUILT_IN,
     attended: "bool",
     dry_run: "bool",
+    ...(isEndPath(path) && { outcome: "string" }),
     ...Object.fromEntries(loops.filter(hasReadableItem).map((loop) => [loop.as, items.get(loop) ?? "any"])),
     inputs: { object: Object.fromEntries(inputs) },
     steps: { object: Object.fromEntries(results) },

@@ -11,6 +11,13 @@ export const MAX_STEPS = 4000;
 /** The parent path of the `onCancel` steps. It is not a valid step id, so it cannot clash. */
 export const CANCEL = "$cancel";
 
+/** The parent path of the `onEnd` steps, also inside an include: `fix.$end.tell`. */
+export const END = "$end";
+
+export function isEndPath(path: string): boolean {
+  return path.includes(`${END}.`);
+}
+
 /**
  * `rolling[2].restart` is in the third round of the loop `rolling`; `look.seal` is in the runbook that `look` includes.
  */
@@ -47,6 +54,7 @@ export type RunbookWithIncludes = { readonly runbook: Runbook; readonly included
 /** `path` may have rounds or not. */
 export function stepAtPath(book: RunbookWithIncludes, path: string): Step | undefined {
   if (isGoalPath(path)) return goalsOf(book, parentOf(path)?.path).find(({ id }) => id === path);
+  if (isEndPath(path)) return allSteps(book).find((each) => each.path === definitionPath(path))?.step;
   const [first = "", ...rest] = definitionPath(path).split(".");
   const [steps, ids] =
     first === CANCEL ? [book.runbook.onCancel?.steps ?? [], rest] : [book.runbook.steps, [first, ...rest]];
@@ -98,12 +106,13 @@ export function asidesOf(step: { readonly [key in AsideKey]?: Text | undefined }
 type StepWithPath = { readonly path: string; readonly step: Step };
 
 /**
- * Every step with its definition path, including those in loops, includes and `onCancel`. A block precedes its steps.
+ * Every step with its definition path, including those in loops, includes, `onCancel` and `onEnd`. A block precedes its steps.
  */
 export function allSteps({ runbook, included }: RunbookWithIncludes): readonly StepWithPath[] {
   return [
     ...allStepsIn(runbook.steps, "", included),
     ...allStepsIn(runbook.onCancel?.steps ?? [], `${CANCEL}.`, included),
+    ...allStepsIn(runbook.onEnd ?? [], `${END}.`, included),
   ];
 }
 
@@ -119,7 +128,13 @@ function allStepsIn(
 ): readonly StepWithPath[] {
   return steps.flatMap((step) => {
     const path = `${prefix}${step.id}`;
-    return [{ path, step }, ...allStepsIn(stepsInside(step, included), `${path}.`, included)];
+    const onEnd =
+      "include" in step && Object.hasOwn(included, step.include) ? included[step.include]?.onEnd : undefined;
+    return [
+      { path, step },
+      ...allStepsIn(stepsInside(step, included), `${path}.`, included),
+      ...(onEnd === undefined ? [] : allStepsIn(onEnd, `${path}.${END}.`, included)),
+    ];
   });
 }
 
@@ -137,8 +152,8 @@ export type OwnStep = {
   readonly onCancel: boolean;
 };
 
-/** The file's own steps in order, including those in loops and `onCancel` but not those of included runbooks. */
-export function ownSteps({ steps, onCancel }: Runbook): readonly OwnStep[] {
+/** The file's own steps in order, including those in loops, `onCancel` and `onEnd` but not those of included runbooks. */
+export function ownSteps({ steps, onCancel, onEnd = [] }: Runbook): readonly OwnStep[] {
   const around = { path: undefined, loops: [], before: [], onCancel: false };
   return [
     ...ownStepsIn(steps, { ...around, at: ["steps"] }),
@@ -149,6 +164,7 @@ export function ownSteps({ steps, onCancel }: Runbook): readonly OwnStep[] {
       before: steps,
       onCancel: true,
     }),
+    ...ownStepsIn(onEnd, { ...around, path: END, at: ["onEnd"], before: steps }),
   ];
 }
 

@@ -45,6 +45,8 @@ describe("calls in the configuration", () => {
 
   it.each([
     ["repeatable: false", "this call does nothing"],
+    [`danger: notification\n${POST}`, "only be an `http` request"],
+    ["danger: notification\nprogram: { argv: [/bin/true] }", "only be an `http` request"],
     [`${POST}\nprogram: { argv: [/bin/true] }`, "`request` is given already"],
     [`${POST}\ndanger: reading`, "must be GET or LIST"],
     ['http: { method: POST, url: "https://a.example" }\ndanger: reading', "must be GET"],

@@ -78,7 +78,7 @@ const NAMED: ReadonlyMap<unknown, string> = new Map<unknown, string>([
   [CheckStep.shape.check.def, "its [name](actions.md)"],
   [Shows.def, "[text](#texts), `{ yes, no }` or `{ both }`"],
   [Step.def, "[steps](#steps)"],
-  [CancelStep.def, "`check` or `say` steps"],
+  [CancelStep.def, "`check`, `say` or `do` steps"],
   [CauseSentence.def, "[sentences](#texts)"],
   [Command.def, "[commands](#texts)"],
   [plainConditionKeys.needs.unwrap().def, "a step's id, a list of ids, or `{ ID: ANSWER }`"],

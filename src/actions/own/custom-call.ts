@@ -49,7 +49,7 @@ export function defineCustomCall(call: Call): Check | Action {
   const unproven = call.program === undefined ? "answer-suffices" : "people-decide";
   return defineAction({
     ...common,
-    danger,
+    ...(danger === "notification" ? { danger: "reversible", isNotification: true } : { danger }),
     effect: call.repeatable ? "idempotent" : "once",
     policy: rulesFor(call, proof?.request),
     grants: rulesFor(call, request),
@@ -69,6 +69,8 @@ export function defineCustomCall(call: Call): Check | Action {
 }
 
 function outputSchema(call: Call): z.ZodObject {
+  // Its step ends before the response comes.
+  if (call.danger === "notification") return z.object({});
   const declared = declaredOutputs(call);
   if (call.program !== undefined) {
     const written = Object.keys(declared).length === 0 ? { output: z.string(), cut: z.boolean() } : {};

@@ -56,6 +56,8 @@ export function isExpected({ expect }: Pick<HttpDeclaration, "expect">, status: 
 export function unexpectedStatus(call: Call, { method, url }: HttpRequest, status: number): FailureError {
   const redirect = status >= 300 && status < 400 ? ", and no redirect is followed" : "";
   const summary = `${method} ${url} was answered with ${status}${redirect}`;
+  if (call.danger === "notification")
+    return new FailureError({ reason: "server-error", retryable: true, message: summary });
   const message =
     call.danger === "reading"
       ? `cannot read ${call.name}: ${summary}; check the service, or add the code to \`expect\``

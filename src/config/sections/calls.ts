@@ -144,8 +144,10 @@ export const Call = z.strictObject({
   name: CallName.describe("Name that runbooks use after `do`, `check` or `wait`."),
   description: z.string().min(1).describe("What it does and what that costs; shown to approvers."),
   danger: z
-    .enum(["reading", "reversible", "disruptive", "destructive"])
-    .describe("`reading` makes it a check, which needs no approval. The others decide its gate."),
+    .enum(["reading", "notification", "reversible", "disruptive", "destructive"])
+    .describe(
+      "`reading` makes it a check, and `notification` an HTTP request that tells another service about a run. Neither needs approval. The others decide its gate.",
+    ),
   inputs: z
     .record(FieldName, CallInput)
     .default({})

@@ -25,6 +25,8 @@ export type Script = {
   readonly follow: (event: RunEvent) => void;
   /** Undefined while the run is at a built-in check or action that the simulated cluster handles. */
   readonly currentCall: () => ScriptedCall | undefined;
+  /** The notification that the run sends beside its steps, if the name is that of one. */
+  readonly notification: (name: string) => ScriptedCall | undefined;
   /** Throws `refused` if the test has no response, and records that in `problems`. */
   readonly reply: (scripted: ScriptedCall, part: Part) => Reply;
   readonly isMissing: (scripted: ScriptedCall) => boolean;
@@ -41,6 +43,7 @@ export function createScript(own: CustomCalls): Script {
   let scripted: ScriptedCall | undefined;
   let problems: readonly string[] = [];
   let sequence = 0;
+  const outbox: ResolvedCall[] = [];
   const arrivals = new Map<string, number>();
   return {
     add: (responses) => {
@@ -50,7 +53,10 @@ export function createScript(own: CustomCalls): Script {
     follow: (event) => {
       const call = callOf(event);
       if (call !== undefined) scripted = toScriptedCall(call, own);
+      if (event.type === "Said" && event.queued !== undefined) outbox.push(event.queued.call);
+      if (event.type === "Said" && event.delivery === "settled") outbox.shift();
     },
+    notification: (name) => (outbox[0]?.name === name ? toScriptedCall(outbox[0], own) : undefined),
     currentCall: () => scripted,
     reply: (about, part) => {
       const arrival = arrivals.get(keyOf(about));

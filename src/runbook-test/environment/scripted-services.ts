@@ -1,7 +1,14 @@
 import { CALL_OPTIONS, explainFailure } from "../../actions/adapters/http-calls.ts";
 import { httpText } from "../../actions/own/http-request.ts";
 import { createExecCommands, capturedOutput } from "../../actions/programs.ts";
-import type { ActionServices, ExecCommands, HttpCalls, HttpProbes, ProcessResult } from "../../actions/services.ts";
+import type {
+  ActionServices,
+  ExecCommands,
+  HttpCalls,
+  HttpProbes,
+  HttpRequest,
+  ProcessResult,
+} from "../../actions/services.ts";
 import { argvText } from "../../actions/shared/programs.ts";
 import { toCommand } from "../../app/action-services.ts";
 import { CallAbortedError } from "../../lib/wire/send.ts";
@@ -65,9 +72,11 @@ function scriptedHttp(dependencies: ServiceDependencies): HttpCalls {
   const sendAs =
     (changes: boolean): HttpCalls["read"] =>
     async (request, { signal }) => {
-      const reply = changes
-        ? await change(dependencies, request.part, httpText(request))
-        : environment.script.reply(currentCall(environment), request.part);
+      const reply =
+        notify(environment, request) ??
+        (changes
+          ? await change(dependencies, request.part, httpText(request))
+          : environment.script.reply(currentCall(environment), request.part));
       const { body = "", fails } = reply;
       if (fails === undefined)
         return { status: statusOf(reply), text: typeof body === "string" ? body : JSON.stringify(body) };
@@ -80,6 +89,15 @@ function scriptedHttp(dependencies: ServiceDependencies): HttpCalls {
   const findUnreadableFile = async (): Promise<string | undefined> =>
     environment.script.isMissing(currentCall(environment)) ? "a secret file of the request is missing" : undefined;
   return { read: sendAs(false), change: sendAs(true), findUnreadableFile };
+}
+
+/** Undefined unless the request is a notification. That may be repeated, so no crash is aimed at it. */
+function notify({ script, calls, time }: TestEnvironment, request: HttpRequest): Reply | undefined {
+  const notification = script.notification(request.call);
+  const reply = notification && script.reply(notification, "call");
+  if (reply !== undefined && reply.fails !== "unreachable")
+    calls.push({ text: httpText(request), once: undefined, at: time.clock.now() });
+  return reply;
 }
 
 /** The default of a probe's `timeout`. */

@@ -61,7 +61,7 @@ export type TestEnvironment = {
   /** Undefined if the test configures no destination for snapshots. */
   readonly snapshots: MemorySnapshots | undefined;
   readonly events: readonly RunEvent[];
-  readonly calls: readonly RecordedCall[];
+  readonly calls: RecordedCall[];
   /** The test's changes that the cluster's state did not allow, as sentences. */
   readonly failedChanges: readonly string[];
   readonly crashed: () => boolean;

@@ -39,12 +39,16 @@ export function assemble(
   const assembledSteps = expandAll(written.steps, top, assembly);
   const all = flatten(assembledSteps);
   const steps = assembledSteps.map(({ step }) => step) as Runbook["steps"];
-  const runbook = { ...written, steps, ...endings(written, declared, top), names };
+  const onEnd = [{ ...source, extension: written }, ...extensions].flatMap(({ extension, ...origin }) =>
+    (extension.onEnd ?? []).map((step, index) => ({ step, source: origin, at: ["onEnd", index] })),
+  );
+  const notifications = onEnd.length > 0 && { onEnd: onEnd.map(({ step }) => step) };
+  const runbook = { ...written, steps, ...endings(written, declared, top), ...notifications, names };
   return {
     ...source,
     runbook: withNames(runbook, { ...interruptedNames(all), ...assembly.generated }),
     assembledSteps,
-    origins: { names: declared.names, goal: new Map(declared.goal.entries()) },
+    origins: { names: declared.names, goal: new Map(declared.goal.entries()), onEnd: new Map(onEnd.entries()) },
     outline: { lines: outlineLines(assembledSteps), recoveries: recoveriesIn(all) },
     mistakes: [...top.mistakes, ...unknownPoints(assembly), ...clashes(all), ...unhandledFaults(written.id, all)],
   };

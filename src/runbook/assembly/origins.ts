@@ -24,8 +24,8 @@ export type AssembledStep = Origin & {
   readonly inner: readonly AssembledStep[];
 };
 
-/** The origins of a runbook's `names` and `goal`, by key and index. A name without one was generated. */
-export type Origins = Readonly<Record<"names" | "goal", ReadonlyMap<PropertyKey, Origin>>>;
+/** The origins of a runbook's `names`, `goal` and `onEnd`, by key and index. A name without one was generated. */
+export type Origins = Readonly<Record<"names" | "goal" | "onEnd", ReadonlyMap<PropertyKey, Origin>>>;
 
 export function flatten(steps: readonly AssembledStep[]): readonly AssembledStep[] {
   return steps.flatMap((each) => [each, ...flatten(each.inner)]);
@@ -63,7 +63,7 @@ export function traceBack(
   problem: RunbookProblem,
 ): (Origin & { readonly problem: RunbookProblem }) | undefined {
   const [key, index, ...path] = problem.path;
-  if (around.origins !== undefined && index !== undefined && (key === "names" || key === "goal")) {
+  if (around.origins !== undefined && index !== undefined && (key === "names" || key === "goal" || key === "onEnd")) {
     const origin = around.origins[key].get(index);
     return origin && { ...origin, problem: { ...problem, path } };
   }

@@ -138,7 +138,8 @@ export const Section = z.strictObject({ steps: Entries, goal: Runbook.shape.goal
 export const Extension = z.strictObject({
   extends: Id.describe("Id of the runbook that gets more steps; the file is named after it."),
   explicit: Runbook.shape.explicit,
-  add: z.record(Id, Entries).describe("The steps to add, by the name of the point."),
+  add: z.record(Id, Entries).default({}).describe("The steps to add, by the name of the point."),
+  onEnd: Runbook.shape.onEnd,
 });
 
 export type Stop = z.infer<typeof Stop>;

@@ -60,7 +60,7 @@ function recoveryExtensions(read: ReadFile | undefined): readonly ExtensionFile[
     const steps = file.extension.add[INHERITED.point];
     return steps === undefined
       ? []
-      : [{ ...file, extension: { ...file.extension, add: { [INHERITED.point]: steps } } }];
+      : [{ ...file, extension: { ...file.extension, onEnd: undefined, add: { [INHERITED.point]: steps } } }];
   });
 }
 

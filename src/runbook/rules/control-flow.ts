@@ -89,6 +89,7 @@ export const onCancelRule: Rule = {
         message: `"onCancel" may take at most ${formatDuration(MAX_CANCEL_MS)}, because the person who aborts is waiting`,
       };
     for (const [index, step] of onCancel.steps.entries()) {
+      if ("do" in step) continue;
       const [finish, at] = "check" in step ? [step.otherwise?.finish, ["otherwise"]] : [step.finish, []];
       if (finish !== undefined)
         yield {

@@ -54,6 +54,24 @@ export const unknownGroup: Rule = {
   },
 };
 
+export const notificationRule: Rule = {
+  name: "notification",
+  summary: "`onCancel` or `onEnd` has a call that needs approval, or a notification has a `gate`.",
+  *check({ compilations, declarations: { actions } }) {
+    for (const { step, at } of compilations) {
+      const action = "do" in step ? actions.get(step.do) : undefined;
+      if (action === undefined || !("do" in step)) continue;
+      if (action.isNotification && step.gate !== undefined)
+        yield { path: [...at, "gate"], message: `${step.do} is a notification, which has no gate; remove "gate"` };
+      if (!action.isNotification && at[0] !== "steps")
+        yield {
+          path: [...at, "do"],
+          message: `${step.do} needs approval, and "${String(at[0])}" waits for nobody; only a call with "danger: notification" can be here`,
+        };
+    }
+  },
+};
+
 export const missingRollback: Rule = {
   name: "missing-rollback",
   summary: "A runbook with a disruptive or destructive action has no `rollback`.",

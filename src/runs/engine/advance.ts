@@ -18,6 +18,7 @@ import { withSummary } from "./failure-summary.ts";
 import { ENDS_HERE, finishEarly, includeOutputs } from "./finish.ts";
 import { isClosing, reachedText, requestGoal } from "./goal.ts";
 import { guardCall, newGuard } from "./guard.ts";
+import { notificationStep } from "./notifications.ts";
 import { withOperatorNotes } from "./operator-notes.ts";
 import { messageOf, showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
 import { passMarker } from "./repeat.ts";
@@ -181,10 +182,10 @@ export const MAX_STEPS = 8000;
 /** Throws `FailureError` if an expression cannot be evaluated. */
 // oxlint-disable-next-line complexity -- one line a kind
 function beginKind(run: OpenRun, beginning: StepStart): readonly RunEvent[] {
-  const { path, step, compiled, scope, at, program } = beginning;
+  const { path, step, compiled, scope, at } = beginning;
   if ("check" in step) return [beginCheck(step, beginning)];
   if ("wait" in step) return [run.dryRun ? beginCheck({ check: step.wait }, beginning) : beginWait(step, beginning)];
-  if ("do" in step) return [requestCall(run, { path, call: callOf(run, step, beginning), at, program })];
+  if ("do" in step) return beginCall(run, step, beginning);
   if ("forEach" in step) return [beginLoop(run, step, beginning)];
   if ("include" in step) return [beginInclude(run, step, beginning)];
   if (run.dryRun && ("ask" in step || "manual" in step)) return [assume(step, beginning)];
@@ -233,10 +234,12 @@ const READ_ONLY = {
 };
 
 /** SAFETY: every call begins here, and none does in a read-only run. */
-function callOf({ readOnly, dryRun }: OpenRun, step: DoStep, { compiled, scope }: StepStart): ResolvedCall {
+function beginCall(run: OpenRun, step: DoStep, { path, compiled, scope, at, program }: StepStart): readonly RunEvent[] {
+  const { readOnly, dryRun } = run;
   if (readOnly !== undefined && !dryRun)
     throw new FailureError({ ...refusal(READ_ONLY[readOnly]), summary: READ_ONLY[readOnly] });
-  return { name: step.do, with: compiled.input(scope) };
+  if (program.actions.get(step.do)?.isNotification) return notificationStep(run, path, at, program);
+  return [requestCall(run, { path, call: { name: step.do, with: compiled.input(scope) }, at, program })];
 }
 
 function beginLoop(run: OpenRun, { forEach }: ForEachStep, { path, compiled, scope, at }: StepStart): RunEvent {

@@ -119,6 +119,7 @@ type RunnerCommand =
       readonly outcome: Outcome<PreconditionReading>;
       readonly stops?: readonly StopReading[];
     }
+  | { readonly type: "record-notification"; readonly id: number; readonly outcome: Outcome<unknown> }
   | { readonly type: "record-lock"; readonly step: string; readonly outcome: Outcome<LockHolder> }
   | {
       readonly type: "record-performed";

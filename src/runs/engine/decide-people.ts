@@ -22,7 +22,7 @@ import { currentAnswerSpec, taskAnswerLabels } from "./task-answers.ts";
 const CANCEL_WITHIN_MS = 120_000;
 
 /** A second abort cuts the first one short, but not within this time, so that a double click does no harm. */
-const AGAIN_AFTER_MS = 5000;
+export const AGAIN_AFTER_MS = 5000;
 
 /** A step with `watch` cannot be confirmed: it ends only when its effect is seen. */
 export function confirmManual(command: Command<"confirm-manual">, run: OpenRun, program: Program): Decision {

@@ -12,6 +12,7 @@ import { expireGate, recordPreconditions } from "./decide-gate.ts";
 import { noteAlert, reopen } from "./decide-hold.ts";
 import { callForHelp, join } from "./decide-join.ts";
 import { breakLock, recordLock } from "./decide-lock.ts";
+import { decideEnding, notifyBeforeEnd, recordNotification } from "./decide-notification.ts";
 import { abort, addNote, answer, attach, confirmManual, markDone, retry, skip } from "./decide-people.ts";
 import { quoteLogs } from "./decide-quote.ts";
 import { decideStop } from "./decide-stop.ts";
@@ -26,6 +27,10 @@ import { expireVotes } from "./vote-expiry.ts";
 
 /** Decides what a command leads to. Pure: the same command on the same run always gives the same events. */
 export function decide(command: RunCommand, run: Run, program: Program): Decision {
+  return notifyBeforeEnd(decideCommand(command, run, program), run, program);
+}
+
+function decideCommand(command: RunCommand, run: Run, program: Program): Decision {
   if (isBarredOnlooker(command, run)) return refuse("role", NEEDS_CONFIGURATION);
   if (command.type === "start") return start(command, run, program);
   if ("by" in command && command.by.isAssistant === true)
@@ -33,7 +38,10 @@ export function decide(command: RunCommand, run: Run, program: Program): Decisio
   if (run.status === "none") return refuse("no-such-run", "there is no such run");
   if (run.status === "finished")
     return "by" in command ? refuse("ended", `this run has ended (${run.result}): ${run.text}`) : nothing;
-  return unlessStale(command, run, decideStop(command, run, program) ?? decideOpen(command, run, program));
+  return (
+    decideEnding(command, run) ??
+    unlessStale(command, run, decideStop(command, run, program) ?? decideOpen(command, run, program))
+  );
 }
 
 /**
@@ -101,6 +109,8 @@ function decideOpen(command: Exclude<RunCommand, { type: "start" }>, run: OpenRu
       return markDone(command, run, program);
     case "abort":
       return abort(command, run, program);
+    case "record-notification":
+      return recordNotification(command, run);
     case "record-lock":
       return recordLock(command, run);
     case "break-lock":

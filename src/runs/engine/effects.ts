@@ -29,6 +29,7 @@ export type Effect = { readonly key: string; readonly step: string } & (
       readonly everyMs: number;
       readonly watch?: Pick<StopWatch, "step" | "call">;
     }
+  | { readonly type: "notify"; readonly id: number; readonly call: ResolvedCall; readonly everyMs: number }
   | { readonly type: "lock"; readonly everyMs: number }
   | {
       readonly type: "preconditions";
@@ -41,8 +42,20 @@ export type Effect = { readonly key: string; readonly step: string } & (
   | { readonly type: "probe"; readonly plan: Plan; readonly attempt: Attempt; readonly isAnswered?: true }
 );
 
-/** Stop conditions are polled beside the step's own work, and read once more with an approved call's preconditions. */
+/** The pause before a notification that failed is sent again. */
+const NOTIFY_AGAIN_MS = 2000;
+
+/** Notifications are sent beside the steps, and one at a time, so that an end never overtakes a beginning. */
 export function effects(run: OpenRun): readonly Effect[] {
+  const [oldest] = run.outbox ?? [];
+  if (oldest === undefined) return workEffects(run);
+  const { id, step, call } = oldest;
+  const key = `${run.id}/notification/${id}`;
+  return [...workEffects(run), { type: "notify", key, step, id, call, everyMs: NOTIFY_AGAIN_MS }];
+}
+
+/** Stop conditions are polled beside the step's own work, and read once more with an approved call's preconditions. */
+function workEffects(run: OpenRun): readonly Effect[] {
   const [own, stops] = [guardedEffects(run), watchedStops(run)];
   if (stops.length === 0) return own;
   if (own[0]?.type === "preconditions") return [{ ...own[0], stops }];
@@ -145,7 +158,8 @@ function fallbackEffects(run: OpenRun): readonly Effect[] {
 }
 
 /** When the run needs a `tick`: at the deadline of an abort or a wait, or when its gate or an approval expires. */
-export function wakeAt({ phase, cancelling }: OpenRun): Timestamp | undefined {
+export function wakeAt({ phase, cancelling, ending }: OpenRun): Timestamp | undefined {
+  if (ending !== undefined) return undefined;
   if (cancelling !== undefined) return cancelling.deadline;
   if (phase.name === "gate") return nextExpiry(phase.gate);
   if (phase.name === "waiting") return phase.deadline;

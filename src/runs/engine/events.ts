@@ -8,6 +8,7 @@ import type { Runbook } from "../../runbook/schema.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import type { Asides } from "./briefing.ts";
 import type { NoteKind } from "./note-kind.ts";
+import type { OutboxChange, RunEnding } from "./outbox.ts";
 import type {
   Attempt,
   Evidence,
@@ -171,6 +172,9 @@ export type RunEvent = { readonly at: Timestamp } & Annotated &
         readonly votesExpired?: true;
         /** The store was restored from a backup. */
         readonly restored?: true;
+        readonly queued?: OutboxChange["queued"];
+        readonly delivery?: OutboxChange["delivery"];
+        readonly ending?: RunEnding;
       }
     | { readonly type: "EvidenceAttached"; readonly evidence: Evidence }
     | { readonly type: "Assigned"; readonly to: Person; readonly by: Person }

@@ -1,12 +1,31 @@
 import type { RunEvent } from "./events.ts";
+import { outboxAfter } from "./outbox.ts";
+import { rewound } from "./rewind.ts";
 import type { Note, OpenRun } from "./run.ts";
+import { afterVotesExpired } from "./vote-expiry.ts";
 
 /**
  * The events that add a line to a run's notes. The note's `kind` distinguishes these lines from what people have typed.
  */
 
-export function noted(run: OpenRun, note: Note): OpenRun {
+function noted(run: OpenRun, note: Note): OpenRun {
   return { ...run, notes: [...run.notes, note] };
+}
+
+export function said(run: OpenRun, event: Extract<RunEvent, { type: "Said" }>): OpenRun {
+  const { type: _type, annotations: _annotations, votesExpired, restored, backTo, ...rest } = event;
+  const { queued, delivery, ending, ...note } = rest;
+  return {
+    ...noted(
+      votesExpired ? afterVotesExpired(run, note.at) : run,
+      backTo === undefined ? note : { ...note, kind: "decision" },
+    ),
+    ...(note.kind === "unusable" && { unusable: note.text }),
+    ...outboxAfter(run, { queued, delivery }, run.notes.length),
+    ...(ending && { ending, phase: { name: "between" } }),
+    ...(restored && { gatesAtRestore: run.gates.length }),
+    ...(backTo !== undefined && rewound(run, backTo)),
+  };
 }
 
 export function assigned(run: OpenRun, { to, by, at }: Extract<RunEvent, { type: "Assigned" }>): OpenRun {

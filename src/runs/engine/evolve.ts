@@ -8,17 +8,16 @@ import type { RunEvent } from "./events.ts";
 import { probingAfter, unknownAfter, withPrinted, polled } from "./evolve-call.ts";
 import { afterTakeover } from "./evolve-takeover.ts";
 import { gateClosed, type GateClosing } from "./evolve-gate.ts";
-import { assigned, lockLost, noted, reopened } from "./evolve-notes.ts";
+import { assigned, lockLost, reopened, said } from "./evolve-notes.ts";
 import { withFallback } from "./fallback.ts";
 import { countingVotes } from "./gate-terms.ts";
 import { withGuardedTitle } from "./guard.ts";
 import { withMaintenance } from "./maintenance.ts";
 import { planHash } from "./plan.ts";
-import { rewound, undoneAttempts } from "./rewind.ts";
+import { undoneAttempts } from "./rewind.ts";
 import { withNextRound } from "./rounds.ts";
 import type { Attempt, Block, FinishedRun, Gate, GateRecord, OpenRun, Phase, Run, StepRecord } from "./run.ts";
 import { withStops } from "./stops.ts";
-import { afterVotesExpired } from "./vote-expiry.ts";
 
 type RunStartedEvent = Extract<RunEvent, { type: "RunStarted" }>;
 
@@ -186,15 +185,7 @@ const APPLY: { readonly [T in OpenEvent["type"]]: Apply<T> } = {
     phase: afterTakeover(run.phase, at),
     unusable: undefined,
   }),
-  Said: (run, { type: _type, annotations: _annotations, votesExpired, restored, backTo, ...note }) => ({
-    ...noted(
-      votesExpired ? afterVotesExpired(run, note.at) : run,
-      backTo === undefined ? note : { ...note, kind: "decision" },
-    ),
-    ...(note.kind === "unusable" && { unusable: note.text }),
-    ...(restored && { gatesAtRestore: run.gates.length }),
-    ...(backTo !== undefined && rewound(run, backTo)),
-  }),
+  Said: said,
   EvidenceAttached: (run, { evidence }) => ({ ...run, evidence: [...run.evidence, evidence] }),
   Assigned: assigned,
   CancelBegun: cancelBegun,

@@ -25,7 +25,10 @@ type CallSummary = {
 /** The descriptions of checks and actions that the flow needs. Their registry has this shape. */
 export type Summaries = {
   readonly checks: ReadonlyMap<string, CallSummary>;
-  readonly actions: ReadonlyMap<string, CallSummary & { readonly danger: Danger; readonly remedy?: ForbiddableRemedy }>;
+  readonly actions: ReadonlyMap<
+    string,
+    CallSummary & { readonly danger: Danger; readonly remedy?: ForbiddableRemedy; readonly isNotification?: true }
+  >;
 };
 
 /** A step with the number that people see: `4`, or `4.2` inside a loop or an include. */

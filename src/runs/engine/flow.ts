@@ -246,7 +246,9 @@ function describeAction(step: DoStep, context: Context): StepDescription {
     call: describeCall(step.do, step.with, context),
     texts: text("Shows", step.shows, context),
   };
-  const { danger, remedy } = context.summaries.actions.get(step.do) ?? {};
+  const { danger, remedy, isNotification } = context.summaries.actions.get(step.do) ?? {};
+  if (isNotification)
+    return { ...description, does: [`Notification, without approval: ${callSummary(step.do, context)}.`] };
   if (danger === undefined) return description;
   const terms = gateTerms(danger, step.gate);
   return { ...description, ...(remedy && { remedy }), gate: { danger, ...terms, says: describeGate(terms) } };

@@ -16,7 +16,7 @@ import { gateTerms, TASK_GATE_TERMS } from "./gate-terms.ts";
 import { isCurrentRound } from "./rounds.ts";
 import type { OpenRun, Phase } from "./run.ts";
 
-export type Dangers = ReadonlyMap<string, { readonly danger: Danger }>;
+export type Dangers = ReadonlyMap<string, { readonly danger: Danger; readonly isNotification?: true }>;
 
 /** The gate of an irreversible task has no `action`. */
 export type DeclaredGate = Approvals & { readonly path: string; readonly action?: string };
@@ -25,7 +25,7 @@ export type DeclaredGate = Approvals & { readonly path: string; readonly action?
 export function declaredGates(book: RunbookWithIncludes, actions: Dangers, team: Team): readonly DeclaredGate[] {
   return allSteps(book)
     .flatMap(({ path, step }): readonly DeclaredGate[] => {
-      if ("do" in step)
+      if ("do" in step && !actions.get(step.do)?.isNotification)
         return [{ ...gateTerms(actions.get(step.do)?.danger ?? "observe", step.gate, team), path, action: step.do }];
       return "manual" in step && step.remedy && mayBeIrreversible(step.remedy) ? [{ ...TASK_GATE_TERMS, path }] : [];
     })

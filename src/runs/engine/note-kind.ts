@@ -7,6 +7,8 @@ export type NoteKind =
   | "token-unverified"
   | "no-effect"
   | "unusable"
+  | "notification"
+  | "notification-failed"
   | "log"
   | "joined"
   | "extended"

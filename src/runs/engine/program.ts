@@ -57,6 +57,7 @@ export type ActionFacts = {
   readonly verifyWithinMs: number;
   /** The time limit of the call. After it and `verifyWithinMs`, the call can no longer arrive. */
   readonly performWithinMs: number;
+  readonly isNotification?: true;
   /** Set if a person can make the call. */
   readonly manualCommand?: unknown;
 };

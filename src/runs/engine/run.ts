@@ -11,6 +11,7 @@ import type { Runbook, StepKind } from "../../runbook/schema.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import type { WithBriefings } from "./briefing.ts";
 import type { NoteKind } from "./note-kind.ts";
+import type { WithOutbox } from "./outbox.ts";
 
 export type Values = { readonly [key: string]: Json };
 
@@ -138,7 +139,7 @@ type WatchHistory = {
   readonly summary?: string | undefined;
 };
 
-/** What an open run is doing or waiting for. `between` exists only within a decision, never after one. */
+/** What an open run is doing or waiting for. `between` exists only within a decision, and while a run is `ending`. */
 export type Phase =
   | { readonly name: "between" }
   | CheckingPhase
@@ -419,7 +420,7 @@ export type Note = {
 /** `planned` is the result of a dry run. */
 export type RunResult = "resolved" | "stopped" | "failed" | "aborted" | "planned";
 
-export type OpenRun = RunBase & { readonly status: "open"; readonly phase: Phase };
+export type OpenRun = RunBase & WithOutbox & { readonly status: "open"; readonly phase: Phase };
 
 export type FinishedRun = RunBase &
   Annotated & {

@@ -151,14 +151,14 @@ type PhaseView = Pick<RunView, "state" | "stateText" | "nextActor" | "choices">;
 // oxlint-disable-next-line complexity -- one case a phase
 function describePhase(run: OpenRun): PhaseView {
   const { phase, cancelling } = run;
-  if (cancelling !== undefined)
-    return { state: "running", stateText: cancellingText(run), nextActor: undefined, choices: ["abort"] };
   const running = (stateText: string): PhaseView => ({
     state: "running",
     stateText,
     nextActor: undefined,
     choices: ["abort"],
   });
+  if (run.ending !== undefined) return running(`the work has ended (${run.ending.result}); sending notifications`);
+  if (cancelling !== undefined) return running(cancellingText(run));
   const waiting = (stateText: string, nextActor: string, choices: readonly RunChoice[]): PhaseView => ({
     state: "waiting",
     stateText,

@@ -27,7 +27,7 @@ export function describeChanges(steps: readonly Marked[], summaries: Summaries):
 function callsIn(steps: readonly Marked[], { actions }: Summaries): readonly Call[] {
   return steps.flatMap(({ step, isRecovery }) => {
     const declared = "do" in step ? actions.get(step.do) : undefined;
-    if (declared === undefined || !("do" in step)) return [];
+    if (declared === undefined || declared.isNotification || !("do" in step)) return [];
     return {
       action: declared.summary.trim().replace(/[.]?$/u, "."),
       terms: gateTerms(declared.danger, step.gate),

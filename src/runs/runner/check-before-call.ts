@@ -17,12 +17,20 @@ type CallCheckDeps = {
 /**
  * SAFETY: the last check, IMMEDIATELY before a change is sent. Throws reason `refused` if, since the attempt was
  * recorded, the run was aborted, lost its lock or was taken over, or the attempt's deadline has passed. Effects other
- * than `perform` may never change anything.
+ * than `perform` and `notify` may never change anything.
  */
 export async function checkBeforeCall(effect: Effect, runId: string, deps: CallCheckDeps): Promise<void> {
-  const why = effect.type === "perform" ? await whyNotCall(effect, runId, deps) : "it is no call that people agreed to";
+  const why = await whyNot(effect, runId, deps);
   if (why === undefined) return;
   throw refusal(`cannot change anything for run ${runId}: ${why}`);
+}
+
+async function whyNot(effect: Effect, runId: string, deps: CallCheckDeps): Promise<string | undefined> {
+  if (effect.type === "perform") return await whyNotCall(effect, runId, deps);
+  if (effect.type !== "notify") return "it is no call that people agreed to";
+  const run = (await deps.timeline.load(runId))?.run;
+  const isDue = run?.status === "open" && run.driver === deps.holder && run.outbox?.[0]?.id === effect.id;
+  return isDue ? undefined : "this instance no longer has to send the notification";
 }
 
 type Call = Extract<Effect, { readonly type: "perform" }>;

@@ -15,7 +15,7 @@ export function timeLimit(effect: Effect, checks: Checks, actions: Actions): num
       timeLimit({ ...effect, type: "probe" }, checks, actions) +
       timeLimit({ ...effect, type: "preconditions", call: effect.plan.call }, checks, actions)
     );
-  if (effect.type === "lock") return READ_TIMEOUT_MS;
+  if (effect.type === "lock" || effect.type === "notify") return READ_TIMEOUT_MS;
   if (effect.type === "probe") return actions.get(effect.plan.call.name)?.probeTimeoutMs ?? READ_TIMEOUT_MS;
   if (effect.type !== "preconditions") return checks.get(effect.call.name)?.readWithinMs ?? READ_TIMEOUT_MS;
   const readers = [actions.get(effect.call.name), ...(effect.stops ?? []).map(({ call }) => checks.get(call.name))];

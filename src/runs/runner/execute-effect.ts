@@ -14,6 +14,7 @@ import { summarizeFailure, withFullStop } from "../engine/failure-summary.ts";
 import type { OpenRun, ResolvedCall, StopWatch } from "../engine/run.ts";
 import { guardCluster } from "./guarded-cluster.ts";
 import type { ClusterLocks } from "./ports.ts";
+import { sendNotification } from "./send-notification.ts";
 
 export type ReadRights = (people: readonly Person[]) => Promise<Rights>;
 
@@ -25,7 +26,7 @@ export type EffectDeps = {
   readonly actions: ReadonlyMap<string, Action>;
   readonly context: ActionContext;
   readonly holder: string;
-  readonly run: Pick<OpenRun, "id" | "epoch" | "cluster">;
+  readonly run: OpenRun;
   readonly locks: Pick<ClusterLocks, "acquire">;
   /** Called right before any change is sent; throws if it must not be sent. */
   readonly authorizeCall: () => Promise<void>;
@@ -35,14 +36,10 @@ export type EffectDeps = {
 export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<RunCommand> {
   const { clock } = deps.context;
   switch (effect.type) {
-    case "read":
-      return {
-        type: "record-check",
-        step: effect.step,
-        ...(await readCheck(effect, deps)),
-        ...(await readPeople(effect, deps)),
-        at: clock.now(),
-      };
+    case "read": {
+      const reading = { ...(await readCheck(effect, deps)), ...(await readPeople(effect, deps)) };
+      return { type: "record-check", step: effect.step, ...reading, at: clock.now() };
+    }
     case "poll":
       return {
         type: "record-poll",
@@ -63,6 +60,10 @@ export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<R
         ...stops,
         at: clock.now(),
       };
+    }
+    case "notify": {
+      const outcome = await outcomeOf(() => sendNotification(effect.call, deps));
+      return { type: "record-notification", id: effect.id, outcome, at: clock.now() };
     }
     case "lock": {
       const { id, cluster } = deps.run;

@@ -112,7 +112,7 @@ function programFor(command: RunCommand, loaded: LoadedRun | undefined, programO
 }
 
 function isEnding({ run }: LoadedRun): boolean {
-  return run.status === "finished" || run.cancelling !== undefined;
+  return run.status === "finished" || run.cancelling !== undefined || run.ending !== undefined;
 }
 
 /** The size of the cache of open runs; each holds its steps and their results. */

@@ -1,5 +1,5 @@
 import { marksOf } from "../../runbook/assembly/marks.ts";
-import { allSteps, CANCEL, definitionPath, ownSteps, stepAtPath } from "../../runbook/steps.ts";
+import { allSteps, CANCEL, definitionPath, isEndPath, ownSteps, stepAtPath } from "../../runbook/steps.ts";
 import { shownText } from "../engine/failure-summary.ts";
 import { isHidden } from "../engine/rounds.ts";
 import type { StepRecord } from "../engine/run.ts";
@@ -49,7 +49,7 @@ function phaseTone(run: AnyRun, steps: readonly StepRecord[], isLatest: boolean)
 
 /** By definition path. The phases of included runbooks count only if the run's own runbook names none. */
 function phaseNames(run: AnyRun): ReadonlyMap<string, string> {
-  const steps = allSteps(run).filter(({ path }) => !path.startsWith(CANCEL));
+  const steps = allSteps(run).filter(({ path }) => !path.startsWith(CANCEL) && !isEndPath(path));
   const own = ownSteps(run.runbook).filter(({ step }) => step.phase !== undefined);
   const named = own.length > 0 ? own : steps.filter(({ step }) => step.phase !== undefined);
   const work = steps.map(({ step }) => "manual" in step || "do" in step || "ask" in step);

@@ -68,8 +68,9 @@ function addsText(run: AnyRun, { status, text = "" }: StepRecord): boolean {
  */
 export function isDetailNote(run: AnyRun, note: Note): boolean {
   return (
-    ["token-revoked", "token-unverified", "no-effect", "log", "unusable"].includes(noteKind(run, note) ?? "") ||
-    isOutdatedWarning(run, note)
+    ["token-revoked", "token-unverified", "no-effect", "notification", "log", "unusable"].includes(
+      noteKind(run, note) ?? "",
+    ) || isOutdatedWarning(run, note)
   );
 }
 

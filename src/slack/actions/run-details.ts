@@ -1,6 +1,6 @@
 import type { types } from "@slack/bolt";
 import { covers, type Role } from "../../people/access/person.ts";
-import { logMaskOf } from "../../runs/screen/log-mask.ts";
+import { logMaskOf } from "../../runs/engine/log-mask.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { helpOf } from "../../runs/screen/request.ts";
 import type { Bot } from "../bot.ts";

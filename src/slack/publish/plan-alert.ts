@@ -11,7 +11,7 @@ import type {
   RunService,
   SentMessage,
 } from "../../runs/runner/ports.ts";
-import { withoutLogText } from "../../runs/screen/log-mask.ts";
+import { withoutLogText } from "../../runs/engine/log-mask.ts";
 import { alertMessages, type AlertCard } from "../render/alert-card.ts";
 import { type DesiredMessage } from "../render/content.ts";
 import { earlierCard, firingAgain } from "../render/repeated-alert.ts";

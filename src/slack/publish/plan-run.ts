@@ -2,7 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { recordIdAt } from "../../runs/engine/rounds.ts";
 import type { LoadedRun, RunService, SentMessage } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
-import { withoutLogText } from "../../runs/screen/log-mask.ts";
+import { withoutLogText } from "../../runs/engine/log-mask.ts";
 import { assignRemarks, withRemarks } from "../render/remarks.ts";
 import { closedMessage } from "../render/closed-request.ts";
 import type { RenderedMessages, DesiredMessage } from "../render/content.ts";

@@ -5,7 +5,7 @@ import type { Logger } from "../../lib/logger.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun } from "../../runs/engine/view.ts";
 import type { LoadedRun, SentMessage } from "../../runs/runner/ports.ts";
-import { withoutLogText } from "../../runs/screen/log-mask.ts";
+import { withoutLogText } from "../../runs/engine/log-mask.ts";
 import { hasSituation, isOutdated } from "../../runs/screen/situation.ts";
 import { KEYS } from "../ids.ts";
 import type { Insight } from "../insight.ts";

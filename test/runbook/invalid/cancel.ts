@@ -4,7 +4,11 @@ import type { InvalidRunbook } from "../invalid-runbooks.ts";
 export const cancel: readonly InvalidRunbook[] = [
   {
     name: "invalid-cancel-action",
-    findings: ['14:7: item 1 of "steps" ... "onCancel" ... check, say (it has "do") (invalid-value)'],
+    findings: [
+      "15:11: ... (missing-rollback)",
+      '15:11: vault.remove-peer needs approval ... "onCancel" ... (notification)',
+      "15:11: ... (with-inputs)",
+    ],
   },
   { name: "invalid-cancel-duplicate-id", findings: ['14:11: step 1 has the id "a" already (duplicate-step-id)'] },
   { name: "invalid-cancel-empty", findings: ['13:10: "steps" must have at least 1 item (invalid-value)'] },
@@ -14,7 +18,7 @@ export const cancel: readonly InvalidRunbook[] = [
   },
   {
     name: "invalid-cancel-no-kind",
-    findings: ['14:7: item 1 of "steps" ... "onCancel" ... check, say (invalid-value)'],
+    findings: ['14:7: item 1 of "steps" ... "onCancel" ... check, say, do (invalid-value)'],
   },
   {
     name: "invalid-cancel-read-by-step",

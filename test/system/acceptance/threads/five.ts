@@ -99,7 +99,7 @@ export const FIVE: readonly Emergency[] = [
       unseal: async ({ unseal }, node) => await unseal(node),
     },
     fix: "swap",
-    limits: { messages: 12, words: 700, wordsBeforeFix: 300, clicks: 8, cardWords: 65 },
+    limits: { messages: 13, words: 760, wordsBeforeFix: 300, clicks: 9, cardWords: 65 },
   },
 ];
 

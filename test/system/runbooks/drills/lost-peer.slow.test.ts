@@ -37,7 +37,11 @@ describeOnBoth(["vault", "openbao", "openssl"], "lost-peer on a real cluster", (
       },
     );
 
-    expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [{ outcome: "agreed" }] });
+    expect(carried.ended.run).toMatchObject({
+      status: "finished",
+      result: "resolved",
+      gates: [{ outcome: "agreed" }, { outcome: "agreed" }],
+    });
     expect(pathOf(carried.ended)).toEqual(expect.arrayContaining(["gone", "remove", "replace", "joined"]));
     expect(textOf(carried.ended, "next")).toContain("3 of 3 voters are healthy. Failure tolerance: 1.");
     expect(await readPeers(cluster)).toEqual(
@@ -79,7 +83,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lost-peer on a real cluster", (
     expect(carried.ended.run).toMatchObject({
       status: "finished",
       result: "resolved",
-      gates: [{ outcome: "voided" }, { outcome: "agreed" }],
+      gates: [{ outcome: "voided" }, { outcome: "agreed" }, { outcome: "agreed" }],
     });
     expect(pathOf(carried.ended)).toEqual(expect.arrayContaining(["start_node"]));
     expect((await readPeers(cluster)).map(({ id }) => id)).toEqual(["vault-0", "vault-1", "vault-2"]);

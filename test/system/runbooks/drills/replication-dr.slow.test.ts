@@ -82,7 +82,11 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
           },
         });
 
-        expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
+        expect(carried.ended.run).toMatchObject({
+          status: "finished",
+          result: "resolved",
+          gates: [{ outcome: "agreed" }, { outcome: "agreed" }],
+        });
         expect(proxy.accepted).toEqual(["secondary/promote", "primary/secondary-token"]);
         expect(old.accepted).toEqual([
           "primary/demote",

@@ -62,5 +62,7 @@ export function asPrinted(fixture: KubernetesDrillFixture): StepHandler {
 }
 
 export function callsOf({ ended }: DrillResult): readonly string[] {
-  return ended.run.gates.filter(({ outcome }) => outcome === "agreed").map(({ gate }) => gate.plan.call.name);
+  return ended.run.gates
+    .filter(({ outcome, gate }) => outcome === "agreed" && gate.requestedBy === undefined)
+    .map(({ gate }) => gate.plan.call.name);
 }

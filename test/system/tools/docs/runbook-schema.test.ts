@@ -107,7 +107,6 @@ describe("the published schema", () => {
     "invalid-input-attribute",
     "invalid-bad-input-name",
     "invalid-ask-cluster",
-    "invalid-cancel-action",
     "invalid-loop-unknown-key",
     "invalid-loop-unknown-check",
     "invalid-reviewed",

@@ -2,8 +2,9 @@
 import { readFixes } from "../../vocabulary/client-fixes.ts";
 import { isRecord } from "../../lib/json.ts";
 import { ASIDE_KEYS, stepAtPath } from "../../runbook/steps.ts";
-import type { Values } from "../engine/run.ts";
-import type { AnyRun } from "./remarks.ts";
+import type { FinishedRun, OpenRun, Values } from "./run.ts";
+
+type AnyRun = OpenRun | FinishedRun;
 
 /** Returns a copy of a run, of its events or of anything derived from them, without log text. */
 export type LogMask = <T>(value: T) => T;
