@@ -1,6 +1,5 @@
-import { z } from "zod";
 import type { ClusterStatusView, ProblemView } from "../../diagnosis/views/status-view.ts";
-import type { Json } from "../../lib/json.ts";
+import { isRecord, type Json } from "../../lib/json.ts";
 import { RECOVERY_RUNBOOK, RECOVERY_RUNBOOKS } from "../../vocabulary/recovery-runbook.ts";
 import { offersOf, SELF, type Annotations } from "../../runbook/annotations.ts";
 import type { Input } from "../../runbook/input-schema.ts";
@@ -98,7 +97,15 @@ export function offeredIds(run: AnyRun, facts?: Partial<OfferFacts>): readonly s
   return ids.length === 0 && leavesOutage(run, facts) ? [RECOVERY_RUNBOOK] : [...new Set(ids)];
 }
 
-const Findings = z.array(z.object({ says: z.string(), runbook: z.string() })).catch([]);
+/** As the check `cluster.problems` gives it. */
+type Finding = { readonly says: string; readonly runbook: string };
+
+function findingsIn(value: unknown): readonly Finding[] {
+  return (Array.isArray(value) ? (value as readonly unknown[]) : []).filter(
+    (each): each is Finding =>
+      isRecord(each) && typeof each["says"] === "string" && typeof each["runbook"] === "string",
+  );
+}
 
 /**
  * The runbooks of the diagnosed problems that these texts list, unless a reading shows that a problem is over. An open
@@ -108,7 +115,7 @@ function runbooksOfFindings(run: AnyRun, texts: readonly string[], facts: Partia
   const isOver = (id: string): boolean =>
     facts.at !== undefined && !facts.problems?.some(({ runbook }) => runbook === id);
   return Object.values(run.results)
-    .flatMap(({ findings }) => (findings === undefined ? [] : Findings.parse(findings)))
+    .flatMap(({ findings }) => findingsIn(findings))
     .filter(({ says }) => texts.some((text) => text.includes(says)))
     .map(({ runbook }) => runbook)
     .filter((id) => id !== run.runbook.id && id !== REOPEN_RUNBOOK && !isOver(id))
