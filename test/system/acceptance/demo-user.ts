@@ -71,6 +71,8 @@ export function demoUser({ app, cluster: prod }: DemoEnvironment, page: Page) {
   const runCommands = async (run: OpenRun, { commands, text }): Promise<void> => {
     const named = [currentTitle(run), text].map((each) => each.match(/(?:vault|pay)-\d/gu)).find(Boolean) ?? [];
     for (const command of commands.flatMap((line) => line.split(/ && |\n/u))) {
+      // The task says that only a Shamir seal needs this command.
+      if (command.includes(" operator unseal ") && run.cluster !== "prod") continue;
       const addressed = prod.nodes.filter(({ address }) => command.endsWith(address)).map(({ name }) => name);
       for (const node of new Set<string>(addressed.length > 0 ? addressed : named))
         for (const name of BUTTONS.find(([pattern]) => pattern.test(command))?.[1] ?? []) await press(name, node);
