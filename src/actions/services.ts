@@ -9,6 +9,7 @@ import type { Workload } from "../kubernetes/workload.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { FailureError } from "../lib/failure.ts";
 import type { HeaderValue, HttpSettings } from "../lib/http-settings.ts";
+import type { FinalNode } from "../vocabulary/final-node.ts";
 import type { Json } from "../lib/json.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -252,6 +253,8 @@ export type ExamineReadAccess = (cluster: VaultCluster, options: CallOptions) =>
 /** The services that checks and actions may use besides the cluster. */
 export type ActionServices = FeatureServices & {
   readonly diagnose?: PollCluster;
+  /** Polls once, for the state in which a run leaves the nodes. */
+  readonly readNodes?: (...poll: Parameters<PollCluster>) => Promise<readonly FinalNode[]>;
   /** What the nodes' logs said at the last `diagnose`, for a run's record. Absent if runs may record no log text. */
   readonly logQuotes?: (
     cluster: string,

@@ -6,6 +6,7 @@ import { DIAGNOSIS_NATIVE, type Diagnosis } from "../diagnosis/diagnosis.ts";
 import type { Evaluation } from "../diagnosis/evaluation/evaluate.ts";
 import { pollUntilDecided, SECOND_POLL_AFTER_MS } from "../diagnosis/poll-until-decided.ts";
 import type { DiagnosisStore } from "../diagnosis/stored-memory.ts";
+import { buildFinalNodes } from "../diagnosis/views/final-nodes.ts";
 import { createReads } from "../exporter/cluster-reads.ts";
 import { wait, type Clock } from "../lib/clock.ts";
 import { silentLogger } from "../lib/logger.ts";
@@ -30,14 +31,15 @@ export function createPollCluster(
     await diagnosis.poll(createReads(cluster, { clock, signal, timeoutMs, reader, native: DIAGNOSIS_NATIVE }));
 }
 
+export type DiagnosisServices = ActionServices & Required<Pick<ActionServices, "diagnose" | "readNodes">>;
+
 /** The diagnosis as a service for checks and actions. Gates, probes, goals and guards NEVER get a cached response. */
-export function diagnosisServices(
-  diagnosis: Diagnosis,
-  clock: Clock,
-): ActionServices & { readonly diagnose: PollCluster } {
+export function diagnosisServices(diagnosis: Diagnosis, clock: Clock): DiagnosisServices {
   const { thresholds, lastProgress, lastLayout, lastProduct, lastServed } = diagnosis;
+  const diagnose = createPollCluster(diagnosis, clock, POLL_TIMEOUT_MS, "fresh");
   return {
-    diagnose: createPollCluster(diagnosis, clock, POLL_TIMEOUT_MS, "fresh"),
+    diagnose,
+    readNodes: async (cluster, options) => buildFinalNodes(await diagnose(cluster, options)),
     thresholds,
     lastProgress,
     lastLayout,

@@ -4,6 +4,7 @@ import type { FinishedRun, OpenRun, Run } from "../runs/engine/run.ts";
 import { getUser } from "./users.ts";
 import { createScriptedUsers, describeRunState, type UserDriver } from "./scripted-users.ts";
 import { createInstance, type Instance } from "./environment/instance.ts";
+import { settle, whileTimePasses } from "./environment/settle.ts";
 import type { FinalClusterState } from "./environment/simulated-cluster.ts";
 import {
   createTestEnvironment,
@@ -106,7 +107,7 @@ class TestExecutor {
       const run = this.#now();
       if (run?.status !== "open") return;
       if (turn > MAX_ITERATIONS) return void this.#problems.push(`${describeRunState(run)}; it is in an endless loop`);
-      const acted = await this.#people.act(run, this.#instance);
+      const acted = await whileTimePasses(this.#people.act(run, this.#instance), this.#environment, this.#instance);
       if (acted.did === "problem") return void this.#problems.push(acted.why);
       if (acted.did === "ended") this.#left = true;
       if (acted.did !== "nothing") continue;
@@ -162,13 +163,8 @@ class TestExecutor {
     return run.status === "none" ? undefined : run;
   }
 
-  /** Resolves when nothing more can happen until virtual time moves on. Real work takes no virtual time. */
   async #settle(): Promise<void> {
-    for (let quiet = 0; quiet < 2;) {
-      const before = this.#environment.activity();
-      await new Promise((resolve) => void setImmediate(resolve));
-      quiet = this.#environment.activity() === before && !this.#instance.isWorking() ? quiet + 1 : 0;
-    }
+    await settle(this.#environment, this.#instance);
   }
 }
 

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { FinalNode } from "../vocabulary/final-node.ts";
 
 /** In an `offer`, this value means the runbook that the run was started with. */
 export const SELF = "self";
@@ -34,6 +35,8 @@ export type Annotations = {
   readonly secrets?: true;
   /** The task's commands ask for key shares. */
   readonly keyHolders?: true;
+  /** With a run's last message: the nodes as they were then. Empty if they could not be read. */
+  readonly nodes?: readonly FinalNode[];
 };
 
 export type Annotated = { readonly annotations?: Annotations | undefined };

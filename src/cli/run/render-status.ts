@@ -1,5 +1,6 @@
 import { cleanText } from "../../runbook/formatting.ts";
 import { isByHand, openFallback } from "../../runs/engine/fallback.ts";
+import { finalNodesText } from "../../runs/engine/final-nodes.ts";
 import {
   LAST_LINES,
   currentProgramOutput,
@@ -88,7 +89,8 @@ function workLines(
 function endLine(run: FinishedRun, render: RenderText): RunLine {
   const { heading, text } = outcomeOf(run);
   const label = shownState(run) === "sealed" ? heading : heading.toUpperCase();
-  return { key: "finished", lines: [render(`${label}: ${text}`, undefined).join("\n")] };
+  const sentences = [finalNodesText(run) ?? [], `${label}: ${text}`].flat();
+  return { key: "finished", lines: sentences.map((sentence) => render(sentence, undefined).join("\n")) };
 }
 
 function titleLines(run: OpenRun, render: RenderText): readonly string[] {

@@ -1,4 +1,5 @@
 import { toIso } from "../../lib/iso-time.ts";
+import { finalNodesText } from "../../runs/engine/final-nodes.ts";
 import { listedSteps } from "../../runs/engine/finish.ts";
 import { shownStateText } from "../../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../../runs/engine/view.ts";
@@ -23,6 +24,7 @@ export function describeRun({ run }: LoadedRun, publicUrl: string | undefined): 
     inCharge: assignee,
     state,
     says: shownStateText(run),
+    finalNodes: finalNodesText(run),
     progress,
     next: nextActor,
     question: question?.text,

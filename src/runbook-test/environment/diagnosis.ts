@@ -1,6 +1,5 @@
 import { rotateKeyring } from "../../actions/changes/rotate-keyring.ts";
-import type { ActionServices } from "../../actions/services.ts";
-import { diagnosisServices } from "../../app/diagnose.ts";
+import { diagnosisServices, type DiagnosisServices } from "../../app/diagnose.ts";
 import { withSources } from "../../app/open-diagnosis.ts";
 import { createDiagnosis } from "../../diagnosis/diagnosis.ts";
 import type { RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
@@ -29,7 +28,7 @@ export function simulatedDiagnosis(
   { runs = [] }: ClusterSetting,
   testStart: Timestamp,
   simulations: readonly Simulation[],
-): ActionServices {
+): DiagnosisServices {
   const read = createRecordedRuns();
   const earlier = runs.map(({ runbook, age, outcome, called = [], interrupted, by, task }, index): RecordedRun => {
     const at = testStart - age;

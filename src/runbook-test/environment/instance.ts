@@ -1,10 +1,14 @@
 import type { Action, Check } from "../../actions/action.ts";
 import type { ActionServices, PastRun } from "../../actions/services.ts";
 import { createSnapshotTarget } from "../../backup/snapshot-target.ts";
+import type { DiagnosisServices } from "../../app/diagnose.ts";
+import type { Evaluation } from "../../diagnosis/evaluation/evaluation.ts";
 import { isRecent } from "../../diagnosis/problems/stale-backup.ts";
 import { wait, type Timers } from "../../lib/clock.ts";
 import { silentLogger } from "../../lib/logger.ts";
+import type { CatalogEntry } from "../../runbook/catalog/load.ts";
 import type { RunStore } from "../../runs/runner/ports.ts";
+import { createRunHistory } from "../../runs/runner/run-history.ts";
 import { createRunService, type RunningService } from "../../runs/runner/run-service.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { createVaultCluster } from "../../vault/create-cluster.ts";
@@ -23,6 +27,8 @@ import { TEST_START, type TestEnvironment } from "./test-environment.ts";
 export type Instance = {
   readonly service: RunningService;
   readonly holder: string;
+  /** Polls the cluster, as `status` does. */
+  readonly diagnose: () => Promise<Evaluation>;
   /** Whether work is in progress that will finish without virtual time advancing. */
   readonly isWorking: () => boolean;
   readonly died: Promise<void>;
@@ -34,24 +40,30 @@ type InstanceOptions = {
   readonly environment: TestEnvironment;
   readonly prepared: PreparedTest;
   readonly number: number;
+  /** The runbooks that can be started; default: only the test's own. */
+  readonly catalog?: ReadonlyMap<string, CatalogEntry>;
 };
 
 /** The instance drives runs only after `service.begin()`. */
-export function createInstance({ environment, prepared, number }: InstanceOptions): Instance {
+export function createInstance({ environment, prepared, number, catalog }: InstanceOptions): Instance {
   const { entry, compile, checks, actions, setting, test, own } = prepared;
   const lifetime = createLifetime();
   const timers = killableTimers(environment, lifetime);
   const cluster = connectCluster(environment, setting, timers, lifetime);
   let ids = 0;
   const holder = `instance-${number}`;
+  const services = {
+    ...servicesOf(environment, setting),
+    ...virtualServices(environment, { own, setting }, timers, lifetime),
+  };
   const service = createRunService({
     store: killableRuns(environment, lifetime),
     locks: killable(environment.store.locks, lifetime),
     holders: killable(environment.store.holders, lifetime),
     holder,
     services: {
-      ...servicesOf(environment, setting),
-      ...virtualServices(environment, { own, setting }, timers, lifetime),
+      ...services,
+      readNodes: async (...given) => await lifetime.work(async () => await services.readNodes(...given)),
     },
     checks: new Map([...checks].map(([key, check]) => [key, countedCheck(check, lifetime)])),
     actions: new Map([...actions].map(([key, action]) => [key, countedAction(action, lifetime)])),
@@ -59,14 +71,16 @@ export function createInstance({ environment, prepared, number }: InstanceOption
     clock: environment.time.clock,
     timers,
     logger: silentLogger,
-    catalog: () => new Map([[entry.runbook.id, entry]]),
+    catalog: () => catalog ?? new Map([[entry.runbook.id, entry]]),
     compile,
     ids: { next: (kind) => `${kind}-${++ids}` },
     site: () => setting,
     breakGlass: () => test.breakGlass,
   });
   const isWorking = (): boolean => lifetime.isWorking() || environment.snapshots?.isVerifying() === true;
-  return { service, holder, isWorking, died: lifetime.died, end: lifetime.end };
+  const diagnose = async (): Promise<Evaluation> =>
+    await lifetime.work(async () => await services.diagnose(cluster, { signal: new AbortController().signal }));
+  return { service, holder, diagnose, isWorking, died: lifetime.died, end: lifetime.end };
 }
 
 function connectCluster(
@@ -239,7 +253,7 @@ function virtualServices(
   { own, setting }: Pick<PreparedTest, "own" | "setting">,
   timers: Timers,
   lifetime: Lifetime,
-): ActionServices {
+): DiagnosisServices {
   const pause: ActionServices["pause"] = async (milliseconds, { signal }) => {
     const goesOn = lifetime.hangs();
     await Promise.race([wait(milliseconds, timers, signal), lifetime.died]);
@@ -267,7 +281,7 @@ function virtualServices(
   };
 }
 
-function servicesOf({ name, snapshots, time }: TestEnvironment, setting: ClusterSetting): ActionServices {
+function servicesOf({ name, snapshots, store, time }: TestEnvironment, setting: ClusterSetting): ActionServices {
   const { backup, prometheus, runs = [] } = setting;
   const at = backup === undefined ? undefined : TEST_START - backup;
   return {
@@ -285,8 +299,9 @@ function servicesOf({ name, snapshots, time }: TestEnvironment, setting: Cluster
       find: async (wanted, list) => simulatedList(setting, { cluster: wanted, name: list, testStart: TEST_START }),
     },
     runs: {
-      of: async function* ({ runbook }) {
-        yield* runs.filter((run) => run.runbook === runbook).map(pastRun);
+      of: async function* (wanted, options) {
+        yield* createRunHistory(store.runs).of(wanted, options);
+        yield* runs.filter((run) => run.runbook === wanted.runbook).map(pastRun);
       },
     },
   };

@@ -3,6 +3,7 @@ import { redact } from "../../lib/secret.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { formatUntrusted, formatLine, formatWritten, type FormattedText } from "../../runbook/formatting.ts";
 import type { RunbookWithIncludes } from "../../runbook/steps.ts";
+import { finalNodesText } from "../engine/final-nodes.ts";
 import { viewProgramOutput } from "../engine/program-output.ts";
 import { showValue } from "../engine/program.ts";
 import type { FinishedRun, OpenRun } from "../engine/run.ts";
@@ -20,6 +21,7 @@ export function exportMarkdown(file: ExportFile, book: OpenRun | FinishedRun): s
     `# ${line(report.runbook.title)}: ${shownState(book)}`,
     ...marks(report),
     renderMarkdown(formatRunText(book, redact(shownStateText(book)))),
+    ...[finalNodesText(book) ?? []].flat().map(line),
     facts(file),
     `## What it was about\n\n${renderMarkdown(formatWritten(report.runbook.meaning))}\n\n${renderMarkdown(formatWritten(report.runbook.impact))}`,
     `## Steps\n\n${table(["", "step", "result", "started", "took", "what was seen"], steps)}`,

@@ -14,6 +14,7 @@ import { replay } from "../engine/evolve.ts";
 import { createAlertRuns } from "./alert-runs.ts";
 import { UnusableRunbookError } from "./compile-program.ts";
 import { createDriver, type Driver, type DriverDeps } from "./driver.ts";
+import { createFinalNodesReader } from "./final-nodes.ts";
 import { passNoteToIncident, type AddIncidentNote } from "./incident-note.ts";
 import type { LoadedRun, RunResponse, RunRequest, RunService, StartRequest } from "./ports.ts";
 import { refuseSecrets, textsOf } from "./refuse-secrets.ts";
@@ -68,6 +69,7 @@ export function createRunService(deps: RunServiceDeps): RunningService {
   const timeline = createTimeline({
     store: deps.store,
     compile: deps.compile,
+    readFinalNodes: createFinalNodesReader(deps),
     ...(observer === undefined ? {} : { appended: observer.appended }),
   });
   const changed = (runId: string): void => {

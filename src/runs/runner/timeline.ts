@@ -10,6 +10,7 @@ import { initialRun, replay } from "../engine/evolve.ts";
 import type { Program } from "../engine/program.ts";
 import type { FinishedRun, OpenRun, Run } from "../engine/run.ts";
 import { viewRun } from "../engine/view.ts";
+import { withFinalNodes, type ReadFinalNodes } from "./final-nodes.ts";
 import type { LoadedRun, RunResponse, RunStore, RunSummary, StoredEvent } from "./ports.ts";
 
 /** How often a command is decided again because another instance appended first. */
@@ -41,12 +42,13 @@ type TimelineDeps = {
   readonly store: RunStore;
   readonly compile: CompileRun;
   readonly appended?: (appended: AppendedEvents) => void;
+  readonly readFinalNodes?: ReadFinalNodes | undefined;
 };
 
 /** The size of the cache of compiled runbooks, which also holds older texts that open runs still use. */
 const MAX_PROGRAMS = 200;
 
-export function createTimeline({ store, compile, appended = () => {} }: TimelineDeps): Timeline {
+export function createTimeline({ store, compile, appended = () => {}, readFinalNodes }: TimelineDeps): Timeline {
   const programs = lru<Program>(MAX_PROGRAMS);
   // One command at a time for each run: otherwise a hundred people writing at once would use up their retries.
   const mutex = createKeyedMutex();
@@ -56,10 +58,11 @@ export function createTimeline({ store, compile, appended = () => {} }: Timeline
     return known;
   };
   const load = createLoader(store);
+  const deps = { store, load, programOf, appended, readFinalNodes };
   return {
     load,
     dispatch: async (runId, command, hold) =>
-      await mutex.run(runId, async () => await dispatch({ store, load, programOf, appended }, runId, command, hold)),
+      await mutex.run(runId, async () => await dispatch(deps, runId, command, hold)),
   };
 }
 
@@ -74,6 +77,7 @@ type Deps = {
   readonly load: Timeline["load"];
   readonly programOf: ProgramOf;
   readonly appended: (appended: AppendedEvents) => void;
+  readonly readFinalNodes: ReadFinalNodes | undefined;
 };
 
 async function dispatch(deps: Deps, runId: string, command: RunCommand, hold?: LockHold): Promise<DispatchResult> {
@@ -85,7 +89,7 @@ async function dispatch(deps: Deps, runId: string, command: RunCommand, hold?: L
     if (program === undefined) return { ok: false, why: "there is no such run", code: "no-such-run" };
     const decision = decide(command, before, program);
     if ("refused" in decision) return { ok: false, why: decision.refused, code: decision.code, ...warningOf(decision) };
-    const { events } = decision;
+    const events = await withFinalNodes(decision.events, before, deps.readFinalNodes);
     const after = replay(events, before);
     if (events.length === 0 || after.status === "none") return { ok: true, appended: 0 };
     try {

@@ -1,3 +1,4 @@
+import { finalNodesText } from "../../runs/engine/final-nodes.ts";
 import type { FinishedRun, StepRecord } from "../../runs/engine/run.ts";
 import { outcomeOf, screenOf } from "../../runs/screen/screen.ts";
 import { ACTIONS, KEYS, writeValue } from "../ids.ts";
@@ -22,6 +23,7 @@ export function endMessage(
 ): DesiredMessage {
   const title = `${outcomeSign(run)}: ${runLine(run, outcomeOf(run).text, 800)}`;
   const postmortem = { action: ACTIONS.postmortem, text: "Draft the post-mortem", value: writeValue(run.id, "") };
+  const nodes = finalNodesText(run);
   return {
     key: KEYS.end(run.id),
     mode: "once",
@@ -30,6 +32,7 @@ export function endMessage(
     text: `${formatModePrefix(run)}${line(run.runbook.title)} on ${line(run.cluster, 100)}: ${title}`,
     blocks: [
       section(`${outcomeSign(run)}: ${runText(run, outcomeOf(run).text)}`),
+      ...(nodes === undefined ? [] : [section(line(nodes, 2000))]),
       ...remarkBlocks(run, remarks),
       buttons(
         ...offerButtons(run, screenOf(run, runContext).offers),

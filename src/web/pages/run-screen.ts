@@ -2,6 +2,7 @@ import { html, type Html } from "../../lib/html.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import { formatRunText } from "../../runbook/format-filled.ts";
 import { shownText } from "../../runs/engine/failure-summary.ts";
+import { finalNodesText } from "../../runs/engine/final-nodes.ts";
 import type { FinishedRun, OpenRun, StepRecord } from "../../runs/engine/run.ts";
 import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import { viewRun } from "../../runs/engine/view.ts";
@@ -48,7 +49,8 @@ export function workPanel(run: OpenRun, { next }: Screen): Html | undefined {
 
 /** `aftermath` is what the run says last, and the runbooks that it offers. */
 export function outcomePanel(run: FinishedRun, aftermath: Html): Html {
-  return html`<section><p class="label">Result, after ${briefDuration(run.finishedAt - run.startedAt)}</p>${prose(formatRunText(run, stateSentence(run)))}${aftermath}
+  const nodes = finalNodesText(run);
+  return html`<section><p class="label">Result, after ${briefDuration(run.finishedAt - run.startedAt)}</p>${prose(formatRunText(run, stateSentence(run)))}${nodes !== undefined && html`<p>${nodes}</p>`}${aftermath}
     <p><a class="button go" href="/runs/${encodeURIComponent(run.id)}/postmortem.md">Draft the post-mortem</a></p></section>`;
 }
 

@@ -7,6 +7,7 @@ import {
   type Precondition,
   type Probe,
 } from "../../../src/actions/action.ts";
+import type { ActionServices } from "../../../src/actions/services.ts";
 import type { Logger } from "../../../src/lib/logger.ts";
 import type { Actor } from "../../../src/people/access/person.ts";
 import { Runbook } from "../../../src/runbook/schema.ts";
@@ -158,7 +159,10 @@ export type RunnerFixture = {
 };
 
 /** Creates a fixture with one runbook. */
-export function createRunnerFixture(runbook: Runbook = runbookOf(REMOVE, ABSENT)): RunnerFixture {
+export function createRunnerFixture(
+  runbook: Runbook = runbookOf(REMOVE, ABSENT),
+  services: ActionServices = {},
+): RunnerFixture {
   const time = createManualTime();
   const alive = new Set([1, 2]);
   const store = createMemoryStore({ machine: { host: "host", processExists: (pid) => alive.has(pid) } });
@@ -175,7 +179,7 @@ export function createRunnerFixture(runbook: Runbook = runbookOf(REMOVE, ABSENT)
       ...registries,
       store: runs,
       locks: store.locks,
-      services: {},
+      services,
       holders: store.holders,
       holder,
       clusters,
