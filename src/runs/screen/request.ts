@@ -84,13 +84,15 @@ export type ApprovalRequest = {
   readonly meanwhile: string | undefined;
 };
 
-/** The answer or the input that is called `reason`. */
+/** The answer or the input that is called `reason`. It names its author, unless that is the person in charge. */
 export function quotedReason(run: AnyRun): string | undefined {
   const step = run.steps.findLast(
     ({ id, kind, status }) => kind === "ask" && status === "done" && /(?:^|\.)reason$/u.test(id),
   );
   const reason = step === undefined ? run.inputs["reason"] : run.results[step.id]?.["answer"];
-  return typeof reason === "string" && reason !== "" ? `"${reason}"` : undefined;
+  if (typeof reason !== "string" || reason === "") return undefined;
+  const author = step?.by ?? run.startedBy;
+  return author.id === run.assignee.id ? `"${reason}"` : `"${reason}", says ${author.name}`;
 }
 
 /** What a gate approves, as a label. */
