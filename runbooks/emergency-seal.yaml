@@ -89,7 +89,7 @@ steps:
     summary: While you investigate, watch for a node that comes back. If one does, seal or stop it again.
 onCancel:
   steps:
-    - { id: left, title: Check every node, check: vault.open-nodes, fold: false }
+    - { id: left, title: Check every node, check: vault.open-nodes }
     - { id: left_seal, title: Check for a seal in force, check: cluster.problems }
     - id: unwatched
       title: What is left

@@ -46,6 +46,18 @@ steps:
     summary: Check which version each node runs. If an operator owns the StatefulSet, stop the operator.
     byHand: ['${statusCommand("")}']
     include: first-look
+  - id: opposite
+    title: Is an upgrade open?
+    when: "!dry_run"
+    check: run.latest
+    with: { runbook: upgrade, state: open }
+    expect: "!result.found"
+    otherwise:
+      finish: stopped
+      say: >-
+        ${result.started_by} has started an upgrade that is still open, and would undo the rollback. Nothing was changed.
+        Abort that run first: `sealwatch abort ${result.run_id} --reason 'rolling back'`. Then start this runbook again.
+      offer: self
   - id: versions
     title: Is a node newer than ${inputs.version}?
     check: vault.versions
@@ -159,7 +171,7 @@ goal:
     shows: { yes: The cluster ID is unchanged., no: "the nodes do not report the cluster ID ${result.cluster_id}." }
 onCancel:
   steps:
-    - { id: left, title: "Which versions run now?", check: vault.versions, with: *target, fold: false }
+    - { id: left, title: "Which versions run now?", check: vault.versions, with: *target }
     - id: undo
       title: State of the rollback
       say:

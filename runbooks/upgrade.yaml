@@ -65,8 +65,7 @@ steps:
         - else: ${result.summary}
         - The upgrade to ${inputs.version} continues when every node is healthy.
     steps:
-      - { id: access, title: "Is the cluster on Kubernetes?", check: kubernetes.access }
-      - { id: rollout_before, title: "Has a rollout begun?", when: steps.access.reads, check: kubernetes.stateful-set }
+      - use: upgrade.begin
       - id: checklist
         # A rollout takes one pod down after the other, so pausing it comes before their recovery.
         stop: { when: "rolls_by_itself ? is_down : needs_recovery" }
@@ -163,7 +162,7 @@ goal:
     shows: { yes: "${result.summary}", no: "${result.summary}" }
 onCancel:
   steps:
-    - { id: left, title: "Which versions run now?", check: vault.versions, with: *target, fold: false }
+    - { id: left, title: "Which versions run now?", check: vault.versions, with: *target }
     - id: undo
       title: State of the upgrade
       say:

@@ -112,6 +112,10 @@ tests:
       outcome: stopped
       says: ["Set `clusters[].clusterId`", Nothing was stopped.]
 
+  - name: an upgrade is open, and would go on after the rollback
+    cluster: { runs: [{ runbook: upgrade, age: 5m, outcome: open }] }
+    expect: { neverReaches: [versions], outcome: stopped, says: [sealwatch abort earlier-0] }
+
   - name: no node is newer, so there is nothing to go back from
     cluster: { version: 2.6.2 }
     expect: { reaches: [versions], neverReaches: [stop_all], outcome: resolved, says: [nothing to roll back] }

@@ -30,6 +30,10 @@ tests:
       commands: ["./bao version | grep 'v2.7.2[ ,]' && systemctl stop openbao && install -m 0755 ./bao /usr/bin/"]
       cluster: { leader: vault-1, sealed: [] }
 
+  - name: a rollback is open, so nothing is upgraded
+    cluster: { runs: [{ runbook: rollback-upgrade, age: 5m, outcome: open }] }
+    expect: { neverReaches: [rehearsed], outcome: stopped, says: [sealwatch follow earlier-0] }
+
   - name: all are upgraded already
     inputs: { version: 2.6.2 }
     expect: { reaches: [needed], neverReaches: [rehearsed], outcome: resolved, says: [Every node is at 2.6.2 already.] }
