@@ -14,7 +14,7 @@ export type End = Pick<PreparedTest, "inputs" | "setting"> & {
   readonly run: FinishedRun;
 };
 
-const isOpen = ({ running, sealed, initialized }: NodeState): boolean => running && initialized && !sealed;
+export const isOpen = ({ running, sealed, initialized }: NodeState): boolean => running && initialized && !sealed;
 const isLed = ({ state }: End): boolean => state.leader !== undefined;
 const known = ({ state, setting }: End): readonly NodeState[] =>
   state.nodes.filter(({ name }) => setting.unconfigured?.includes(name) !== true);
