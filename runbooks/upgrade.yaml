@@ -38,9 +38,9 @@ inputs:
     description: The version to install, like 1.21.4 or 1.21.4+ent for Vault, or 2.7.2 for OpenBao.
   snapshot:
     type: string
-    pattern: '[A-Za-z0-9][A-Za-z0-9_.-]{0,90}\.snap'
-    default: before-upgrade-TIME.snap
-    description: A new file name for the snapshot that is taken first. In the default, TIME becomes the time.
+    pattern: '([A-Za-z0-9][A-Za-z0-9_.-]{0,90}\.snap)?'
+    default: ""
+    description: A new file name for the snapshot that is taken first, ending in .snap. By default it is named after the time.
   stable:
     type: duration
     default: 30s
@@ -184,7 +184,7 @@ names:
   nodes: steps.look.nodes
   on_raft: nodes.storage in ["raft", ""]
   snapshot_name: >-
-    inputs.snapshot != "before-upgrade-TIME.snap" ? inputs.snapshot
+    inputs.snapshot != "" ? inputs.snapshot
     : "before-upgrade-" + formatDate(steps.ready.at_seconds, "YYYY-MM-DD-HHmmss") + ".snap"
   has_snapshot: has(steps.snapshot) || has(steps.saved_by_hand)
   k8s: steps.kubernetes

@@ -19,7 +19,7 @@ steps:
       check: vault.upgrade-order
       with: &turn { target: "${inputs.version}", node: "${inputs.node}" }
       when: lost > 0 && is_touched && !inputs.resumes
-      say: &another_is_lost
+      say:
         - "The cluster lost ${result.lost_names} during the upgrade of `${inputs.node}`: ${result.health}, ${result.quorum} needed."
         - when: result.margin < 0
           say: 'It is down until ${count(-result.margin, "more voter is", "more voters are")} back.'
@@ -120,63 +120,17 @@ steps:
     with: { node: "${inputs.node}", audit: false, lines: 5 }
     fold: false
     onFailure: continue
-  - id: unsealing
-    stop:
-      check: vault.health
-      with: { node: "${inputs.node}" }
-      when: inputs.resumes && !result.reachable
-      say: "`${inputs.node}` no longer answers."
-      ends: block
-    steps:
-      - id: unseal
-        title: Unseal `${inputs.node}`
-        when: inputs.shamir
-        remedy: { kind: unseal, node: "${inputs.node}" }
-        manual: Have ${count(inputs.threshold, "key holder")} run this, and enter their share at the prompt.
-        commands:
-          - only: kubernetes
-            run: "kubectl exec -it ${inputs.pod} -n ${k8s.namespace} -- ${program} operator unseal"
-          - else: ${program} operator unseal -address=${inputs.address}
-        help: Do not put a share on the command line, or send it through a load balancer.
-        watch: { check: vault.seal-status, with: { node: "${inputs.node}" }, every: 2s, until: "!result.sealed" }
-      - id: auto_unseal
-        title: Wait for `${inputs.node}` to unseal itself
-        when: inputs.resumes && !inputs.shamir
-        wait: vault.seal-status
-        with: { node: "${inputs.node}" }
-        until: "!result.sealed"
-        every: 1s
-        timeout: 45s
-        onFailure: continue
-  - id: rejoin
-    stop: { check: vault.upgrade-order, with: *turn, when: lost > 0 && !inputs.resumes, say: *another_is_lost }
-    steps:
-      - id: catching_up
-        stop:
-          check: vault.health
-          with: { node: "${inputs.node}" }
-          when: inputs.resumes && (!result.reachable || result.sealed)
-          say: "`${inputs.node}` is unavailable again."
-          ends: fault
-        steps:
-          - id: back
-            title: Wait for `${inputs.node}` to catch up
-            wait: vault.upgrade-order
-            with: *turn
-            until: result.settled && upgraded && result.voters >= inputs.voters
-            every: 2s
-            timeout: 5m
-            help: *does_not_start
-          - id: calm
-            title: Watch `${inputs.node}` for ${formatDuration(inputs.stable)}
-            needs: back
-            wait: vault.upgrade-order
-            with: *turn
-            until: >-
-              result.settled && result.stable_seconds >= inputs.stable
-              && result.at_seconds - steps.back.at_seconds >= inputs.stable
-            every: 2s
-            timeout: 5m
+  - use: node-return
+    with:
+      node: ${inputs.node}
+      version: ${inputs.version}
+      pod: ${inputs.pod}
+      shamir: ${inputs.shamir}
+      threshold: ${inputs.threshold}
+      address: ${inputs.address}
+      voters: ${inputs.voters}
+      stable: ${inputs.stable}
+      resumes: ${inputs.resumes}
 names:
   # `&&` cannot guard several stop commands, nor one that runs on another host.
   guards_stop: 'verifyCommand("", inputs.version) != "" && ![";", "|", "\n", "NODE"].exists(s, stopCommand("").contains(s))'

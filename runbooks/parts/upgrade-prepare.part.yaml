@@ -4,27 +4,7 @@ inputs:
   version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version to install. }
   snapshot: { type: bool, default: false, description: "A snapshot follows, so its destination is checked." }
 steps:
-  - { id: look, title: Check the cluster, include: first-look }
-  - id: situation
-    title: A node is unavailable
-    when: nodes.unsealed < nodes.expected
-    say:
-      - "Do not upgrade now: ${nodes.unsealed} of ${nodes.expected} nodes are unsealed, ${nodes.quorum} needed."
-      - when: nodes.sealed > 0
-        say: "Sealed: ${nodes.sealed_nodes}. Start the runbook sealed-node."
-        offer: sealed-node
-      - { when: nodes.unreachable > 0, say: "Unreachable: ${nodes.unreachable_nodes}.", offer: recover-cluster }
-      - { say: "When every node is back, start this runbook again. It resumes an unfinished upgrade.", offer: self }
-    finish: stopped
-  - id: problems
-    title: A problem blocks the upgrade
-    when: has(problems) && (problems.forbids.restart != "" || problems.forbids.step_down != "")
-    say:
-      - "Do not upgrade now: that restarts every node and changes the leader."
-      - { when: problems.forbids.restart != "", say: "${problems.forbids.restart}" }
-      - { when: problems.forbids.step_down != "", say: "${problems.forbids.step_down}" }
-      - ${problems.helps}
-    finish: stopped
+  - { use: rolling-checks, with: { work: upgrade } }
   - id: versions
     title: Is ${inputs.version} an upgrade?
     check: vault.versions
@@ -119,11 +99,6 @@ steps:
           https://github.com/openbao/openbao-plugins, then start this runbook again.
         offer: self
         finish: stopped
-  - id: ceremonies
-    title: Is a rekey or generate-root in progress?
-    check: vault.key-ceremonies
-    expect: "!result.under_way"
-    otherwise: { finish: stopped, say: "Do not upgrade now: ${result.summary}. A restart would lose their progress." }
   - id: audit
     title: Will ${inputs.version} open every audit device?
     only: vault
@@ -219,7 +194,6 @@ steps:
           - Of 2.x, only the newest minor version gets fixes. The chart may install an older one: set `server.image.tag`.
 names:
   verify: verifyCommand("", inputs.version)
-  problems: steps.look.problems
   nodes: steps.look.nodes
   up_to_twenty: "[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20]"
   on_vault: product == "vault"

@@ -803,7 +803,7 @@ tests:
       says: [The upgrade is not finished.]
 
   - name: the snapshot gets a name by itself, and the stop depends on the new binary
-    inputs: { snapshot: before-upgrade-TIME.snap }
+    inputs: { snapshot: "" }
     people: [{ at: rehearsed, confirm: true }, { at: snapshot, approve: true }, { at: "rolling[0].swap", abort: later }]
     expect:
       calls: [vault.snapshot-save on vault-0]
@@ -1006,3 +1006,16 @@ tests:
       gates: [{ step: snapshot, outcome: agreed }]
       neverReaches: [replaced]
       outcome: stopped
+
+  - name: a node that was restarted without the installation is not unsealed
+    changes: [{ when: "rolling[0].swap", after: 4s, do: [{ stop: vault-1 }, { start: vault-1 }] }]
+    people:
+      - { at: rehearsed, confirm: true }
+      - { at: snapshot, approve: true }
+      - { at: "rolling[0].swap", after: 1m, abort: the package is missing }
+    expect:
+      neverReaches: [rolling.unseal]
+      calls: [vault.snapshot-save on vault-0]
+      gates: [{ step: snapshot, outcome: agreed }]
+      outcome: aborted
+      says: ["It came back with 2.6.2, so 2.7.2 is not installed there"]

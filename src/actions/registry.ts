@@ -88,6 +88,7 @@ import { raftPeers } from "./checks/raft-peers.ts";
 import { removedFeatures } from "./checks/removed-features.ts";
 import { replicationPeers } from "./checks/replication-peers.ts";
 import { replication } from "./checks/replication.ts";
+import { restarted } from "./checks/restarted.ts";
 import { restoreTarget } from "./checks/restore-target.ts";
 import { rootGeneration } from "./checks/root-generation.ts";
 import { runLatest } from "./checks/run-latest.ts";
@@ -169,6 +170,7 @@ const CHECKS = [
   removedFeatures,
   replication,
   replicationPeers,
+  restarted,
   restoreTarget,
   runLatest,
   runSuperseded,

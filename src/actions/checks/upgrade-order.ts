@@ -4,7 +4,7 @@ import type { Topology } from "../../diagnosis/observation/topology.ts";
 import { describeVoters } from "../../diagnosis/observation/topology.ts";
 import { leadsSince } from "../../vocabulary/leadership.ts";
 import { LIST_NODES } from "../../vocabulary/out-of-reach.ts";
-import { compareVersions, parseVersion, type Version } from "../../vocabulary/version.ts";
+import { compareVersions, parseVersion } from "../../vocabulary/version.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { formatList } from "../sentence.ts";
@@ -26,16 +26,20 @@ const Names = z.array(z.string());
 /**
  * Names the next node to upgrade: first the standbys below the target version, then the leader. So that two nodes are
  * never down at once, it names none until every node is unsealed, caught up and healthy according to autopilot.
- * Leadership may move, so run it again before each node. Without a leader it still works, and needs no token.
+ * Leadership may move, so run it again before each node. Without a leader it still works, and needs no token. A rolling
+ * restart has the same order.
  */
 export const upgradeOrder = defineCheck({
   name: "vault.upgrade-order",
-  summary: "Name the node to upgrade next",
+  summary: "Name the node to upgrade or restart next",
   input: z.strictObject({
     target: z
       .string()
-      .refine((text) => parseVersion(text) !== undefined, "a version like 1.21.2 or 1.21.2+ent")
-      .describe("The version that is being installed: `1.21.2`, `1.21.2+ent`."),
+      .refine((text) => text === "" || parseVersion(text) !== undefined, "a version like 1.21.2 or 1.21.2+ent")
+      .default("")
+      .describe(
+        "The version that is being installed: `1.21.2`, `1.21.2+ent`. Without it, a node is at the target once `vault.restarted` has seen its restart in this run.",
+      ),
     node: z.string().optional().describe("The node being upgraded. It does not count as lost while it is down."),
   }),
   output: z.object({
@@ -76,16 +80,15 @@ export const upgradeOrder = defineCheck({
       .describe(
         "How long autopilot has called every member healthy; 0 while it does not. A restart shorter than 10 s does not reset it. Without raft: how long the leader has led.",
       ),
+    states: z.string().describe("Each node's state, with its version or whether it has restarted, as sentences."),
     at_seconds: z.int().describe("When this was read: Unix time in seconds."),
   }),
   sentence: (result, { target }) =>
-    `At ${target}: ${formatList(result.done_names)}. ${result.settled ? "All nodes are healthy." : `Not ready: ${result.waits_for}.`}`,
+    `${target ? `At ${target}` : "Restarted"}: ${formatList(result.done_names)}. ${result.settled ? "All nodes are healthy." : `Not ready: ${result.waits_for}.`}`,
   policy: RAFT_VIEW_POLICY,
-  read: async (context, { target: text, node }) => {
-    const target = parseVersion(text);
-    if (target === undefined) throw new Error("the input was checked");
+  read: async (context, { target, node }) => {
     if (node !== undefined) context.cluster.node(node);
-    const view = await readUpgradeView(context, target);
+    const view = await readUpgradeView(context, await readAgeOf(context, target));
     return {
       ...describeProgress(view),
       ...describeOrder(view),
@@ -95,13 +98,40 @@ export const upgradeOrder = defineCheck({
         .map(({ name }) => name)
         .filter((name) => !view.topology.nonMembers.includes(name)),
       ...describeQuorum(view.topology),
+      states: describeStates(view, target),
       at_seconds: Math.floor(context.clock.now() / 1000),
     };
   },
 });
 
 const ALONE =
-  "is the only node, so its restart is an outage; announce one, copy its storage while it is stopped, and upgrade it then";
+  "is the only node, so its restart is an outage; announce one, copy its storage while it is stopped, and change it then";
+
+/** Gives the `age` of an `UpgradeNode`. */
+type AgeOf = (reading: NodeReading) => number | undefined;
+
+async function readAgeOf({ cluster, services, run, signal }: ActionContext, text: string): Promise<AgeOf> {
+  const target = parseVersion(text);
+  if (target !== undefined)
+    return ({ health }) => {
+      const version = parseVersion(health?.version ?? "");
+      return version === undefined ? undefined : compareVersions(version, target);
+    };
+  const runs = await services.openRuns?.(cluster.name, { signal });
+  const { restartedNodes = [] } = runs?.find(({ id }) => id === run) ?? {};
+  return ({ node }) => (restartedNodes.includes(node.name) ? 0 : -1);
+}
+
+function describeStates(view: UpgradeView, target: string): string {
+  const sentences = view.nodes.map((node) => {
+    const { name, reading, age } = node;
+    const role = node === leaderOf(view) ? "active" : "unsealed";
+    const restart = age === 0 ? "has restarted" : "was not seen to restart";
+    const progress = target === "" ? restart : `reports ${versionOf(node) || "no version"}`;
+    return `${name} is ${reading.state === "unsealed" ? role : reading.state}, and ${progress}.`;
+  });
+  return sentences.join(" ");
+}
 
 function describeProgress(view: UpgradeView) {
   const waits = waitsFor(view);
@@ -206,11 +236,11 @@ type UpgradeView = {
  * Reads every node's health (no token). If there is an active node, also raft's configuration and autopilot's state
  * (read token).
  */
-async function readUpgradeView(context: ActionContext, target: Version): Promise<UpgradeView> {
+async function readUpgradeView(context: ActionContext, ageOf: AgeOf): Promise<UpgradeView> {
   const active = await readActiveIfAny(context);
   if (active === undefined) {
     const readings = await readNodeStates(context);
-    const nodes = readings.map((reading) => toNode(reading, { target, raft: undefined, lags: new Map() }));
+    const nodes = readings.map((reading) => toNode(reading, { ageOf, raft: undefined, lags: new Map() }));
     return { topology: await readTopology(context, readings), nodes, raft: undefined, stableSeconds: 0 };
   }
   const [raft, lags, stableSeconds] = await Promise.all([
@@ -218,7 +248,7 @@ async function readUpgradeView(context: ActionContext, target: Version): Promise
     readLags(context, active, context.cluster.nodes),
     readStableSeconds(context, active),
   ]);
-  const nodes = raft.readings.map((reading) => toNode(reading, { target, raft, lags }));
+  const nodes = raft.readings.map((reading) => toNode(reading, { ageOf, raft, lags }));
   return { topology: raft.topology, nodes, raft, stableSeconds };
 }
 
@@ -233,19 +263,18 @@ function describeBlocker({ name, reading: { state }, member, lag }: UpgradeNode)
 }
 
 type Sources = {
-  readonly target: Version;
+  readonly ageOf: AgeOf;
   readonly raft: RaftView | undefined;
   readonly lags: ReadonlyMap<string, number | undefined>;
 };
 
-function toNode(reading: NodeReading, { target, raft, lags }: Sources): UpgradeNode {
+function toNode(reading: NodeReading, { ageOf, raft, lags }: Sources): UpgradeNode {
   const { name } = reading.node;
-  const version = parseVersion(reading.health?.version ?? "");
   return {
     name,
     reading,
     member: raft?.members.find((member) => member.name === name),
-    age: version === undefined ? undefined : compareVersions(version, target),
+    age: ageOf(reading),
     lag: lags.get(name),
   };
 }

@@ -32,6 +32,8 @@ export type RecordedRun = {
   readonly sealedByHandAt?: Timestamp | undefined;
   /** The run has found no node left on which a revoked token could work. */
   readonly mayAdmitClients?: boolean;
+  /** The nodes that had restarted when the run last read `vault.restarted` for them. */
+  readonly restartedNodes?: readonly string[];
   /** When the run last called a rotation of the encryption key that got no answer, and may have taken effect. */
   readonly cutRotationAt?: Timestamp | undefined;
   /** The nodes that people have restarted, or that have reported the new key, each with the start of that step. */

@@ -35,7 +35,7 @@ const NAMES = ["start_time_seconds", "resident_memory_bytes", "open_fds", "max_f
  * Start times this close are the same start. They are derived from the machine's boot time, which moves when its clock
  * is set.
  */
-const SAME_START_MS = 5000;
+export const SAME_START_MS = 5000;
 
 /**
  * If a process started more than this after its predecessor was last seen leading, the node was restarted as a standby.

@@ -63,6 +63,7 @@ function recordOf(
     measuredFastAt: measuredFastAt(events),
     ...recordedSealOf(events),
     ...recordedRotationOf(events),
+    restartedNodes: restartedNodesOf(results),
     calls: events.flatMap((event, index) =>
       event.type === "StepAttempted" ? callOf(event, events.slice(index + 1)) : [],
     ),
@@ -92,6 +93,12 @@ function proceduresOf(
 
 function requiresVersion(upgradeOrder: Readonly<Record<string, unknown>>): boolean {
   return upgradeOrder["leader_done"] === true || upgradeOrder["next_is_leader"] === true;
+}
+
+function restartedNodesOf(results: readonly Readonly<Record<string, unknown>>[]): readonly string[] {
+  const readings = results.filter((result) => "restarted" in result && "process" in result);
+  const latest = new Map(readings.map(({ node, restarted }) => [String(node), restarted]));
+  return [...latest].flatMap(([node, restarted]) => (restarted === true ? node : []));
 }
 
 /**

@@ -14,7 +14,11 @@ export function metricsPage(state: SimulatedClusterState, node: NodeState, now: 
     gauge("process_max_fds", 65_536, "Maximum number of open file descriptors."),
     gauge("process_open_fds", 25, "Number of open file descriptors."),
     gauge("process_resident_memory_bytes", 1.2e8, "Resident memory size in bytes."),
-    gauge("process_start_time_seconds", 1.7e9, "Start time of the process since unix epoch in seconds."),
+    gauge(
+      "process_start_time_seconds",
+      node.startedAt / 1000,
+      "Start time of the process since unix epoch in seconds.",
+    ),
     counter("vault_audit_log_request_failure", state.system.auditFailures),
     ...[...state.system.auditWrites].map(([path, count]) =>
       summary({ name: `vault_audit_${path.replaceAll(/[-/]/gu, "_")}_log_request`, count, sum: count / 10 }),

@@ -196,6 +196,7 @@ function nodeControls(simulation: Simulation): Omit<Controls, ClusterControl> {
       await simulation.servers.get(name)?.listen();
       change(name, (node) => {
         node.running = true;
+        node.startedAt = simulation.clock.now();
         startSealed(state, node);
       });
     },

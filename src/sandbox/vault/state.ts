@@ -72,6 +72,8 @@ export type NodeState = {
   address: string;
   clusterAddress: string;
   running: boolean;
+  /** When its process started. */
+  startedAt: Timestamp;
   frozen: boolean;
   initialized: boolean;
   sealed: boolean;
@@ -303,6 +305,7 @@ function createNode({ name, version }: Pick<NodeState, "name" | "version">, now:
     address: "",
     clusterAddress: "",
     running: true,
+    startedAt: 1.7e12,
     frozen: false,
     initialized: true,
     sealed: false,

@@ -397,6 +397,17 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
       unproven_names: [expect.any(String), expect.any(String)],
     }),
   },
+  "vault.restarted": {
+    with: ({ active }) => ({ node: active, before: "1700000000" }),
+    gives: ({ active }) => ({
+      node: active,
+      process: expect.stringMatching(/^\d{10}$/u),
+      restarted: true,
+      reachable: true,
+      down: false,
+      version: VERSION,
+    }),
+  },
   "vault.restore-target": {
     with: ({ active }) => ({ node: active, seal: "transit" }),
     gives: () => ({
@@ -478,6 +489,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
       quorum: 2,
       margin: 1,
       stable_seconds: whole(0, 600),
+      states: expect.stringContaining(`${active} is active`),
       at_seconds: whole(1.7e9),
     }),
   },

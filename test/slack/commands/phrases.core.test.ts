@@ -40,6 +40,7 @@ const PHRASES = {
     "runbook rolling update",
     "runbook up grade",
   ],
+  "rolling-restart": ["rolling restart", "runbook rolling restart prod", "restart all nodes", "runbook os patching"],
   "sealed-node": [
     "Runbook Sealed-Node",
     "runbook “sealed-node”",
@@ -194,7 +195,7 @@ describe("typing as people do", () => {
 
   it.each([
     ["unseal vault2 --drill", ["prod", "vault-2", "drill"]],
-    ["upgrade production to v2.8.0", ["prod", "2.8.0", "before-upgrade-TIME.snap", "30s"]],
+    ["upgrade production to v2.8.0", ["prod", "2.8.0", "30s"]],
     ["runbook emergency-seal pord dry run", ["prod", "dry-run"]],
     ["unseal vault-3", []],
     ["seal prod-eu", []],

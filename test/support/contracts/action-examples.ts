@@ -59,6 +59,7 @@ const EXAMPLES: Partial<Inputs> & Pick<Inputs, WithRequiredInput> = {
   "vault.rate-limit-quota-set": { name: "everybody", path: "database/creds", rate: 50, interval_seconds: 10 },
   "vault.other-nodes": { node: TARGET },
   "vault.removed-features": { target: "2.7.2" },
+  "vault.restarted": { node: TARGET },
   "vault.restore-target": { node: TARGET },
   "vault.revoke-accessor": { accessor: "kq7uJ2mB" },
   "vault.revoke-irrevocable": { mount: "database/" },

@@ -272,8 +272,12 @@ async function callsInEveryState(operations: readonly Operation[]): Promise<read
     return Object.assign(fake, { product });
   });
   for (const fake of autoUnsealed) for (const { ask } of operations) await settle(ask(contextOf(fake)));
+  const onHosts = createFakeCluster(["active", "standby", "standby"]);
+  const context = contextOf(onHosts);
+  for (const { ask } of operations)
+    await settle(ask({ ...context, services: { ...context.services, workload: undefined } }));
   const outcomes = await Promise.all(operations.map(outcomesOf));
-  return [...autoUnsealed, ...outcomes.flat()].flatMap(({ calls }) => calls);
+  return [...autoUnsealed, onHosts, ...outcomes.flat()].flatMap(({ calls }) => calls);
 }
 
 function changesSomething({ method }: FakeCall): boolean {

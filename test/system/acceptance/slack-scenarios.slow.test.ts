@@ -219,7 +219,16 @@ const PLAYS: readonly Scenario[] = [
     answers: { alone: "yes", way_in: "yes" },
   },
   { runbook: "replication-dr", begin: { command: "runbook replication-dr prod" }, ends: "stopped" },
-  { runbook: "restart-standbys", begin: { command: "runbook restart-standbys prod" } },
+  {
+    runbook: "restart-standbys",
+    begin: { command: "runbook restart-standbys prod" },
+    mend: { "each.restart_node": restartNext, "each.unseal": unsealAll },
+  },
+  {
+    runbook: "rolling-restart",
+    begin: { command: "runbook rolling-restart prod stable=1s" },
+    mend: { "rolling.restart_node": restartNext, "rolling.unseal": unsealAll },
+  },
   {
     runbook: "restore-drill",
     begin: { form: { destination: "nightly" } },
@@ -256,12 +265,26 @@ const PLAYS: readonly Scenario[] = [
 ];
 
 /** Unseals the node that the current task names. */
-async function unsealNext({ cluster, app }: ScenarioFixture): Promise<void> {
+async function unsealNext(fixture: ScenarioFixture): Promise<void> {
+  fixture.cluster.unseal(await namedNode(fixture));
+}
+
+async function restartNext(fixture: ScenarioFixture): Promise<void> {
+  const name = await namedNode(fixture);
+  await fixture.cluster.stop(name);
+  await fixture.cluster.start(name);
+}
+
+function unsealAll({ cluster }: ScenarioFixture): void {
+  for (const { name } of cluster.nodes) cluster.unseal(name);
+}
+
+async function namedNode({ cluster, app }: ScenarioFixture): Promise<string> {
   const [{ run } = { run: undefined }] = await app.core.runs.list({ limit: 1 });
   const text = run?.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
   const requested = cluster.nodes.find(({ name }) => text.includes(`\`${name}\``));
   if (requested === undefined) throw new Error(`no node is named: ${text}`);
-  cluster.unseal(requested.name);
+  return requested.name;
 }
 
 it("has a play for every builtin runbook", async () => {

@@ -199,6 +199,7 @@ describe("the runbooks", () => {
         "kubernetes.stop-self-healing",
         "vault.raft-remove-peer",
       ],
+      ["rolling-restart", "kubernetes.restart-pod"],
       ["rotate-database-root", "vault.database-reconnect", "vault.database-rotate-root", "vault.snapshot-save"],
       ["rotate-keyring", "vault.rotate-keyring"],
       ["seal-migration", "vault.snapshot-save", "vault.step-down"],

@@ -16,9 +16,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "restart-standbys on a real clus
     const carried = await restartStandbys(fixture);
 
     expect(carried.ended.run).toMatchObject({ result: "resolved" });
-    expect(pathOf(carried.ended).filter((step) => /restart|key_shares/u.test(step))).toEqual([
-      "each[0].restart",
-      "each[1].restart",
+    expect(pathOf(carried.ended).filter((step) => /[.](?:proof|unseal)$/u.test(step))).toEqual([
+      "each[0].proof",
+      "each[1].proof",
     ]);
     expect(await fixture.cluster.activeNode()).toMatchObject({ name, pid });
     await endDrill(fixture, carried, {

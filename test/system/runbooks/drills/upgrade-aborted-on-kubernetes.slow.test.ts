@@ -64,25 +64,20 @@ describeOnBoth([...NEEDS, "kubectl"], "a pod that an unfinished upgrade left wit
     await recreatePod(fixture, upgraded);
     await waitUntilSettled(cluster);
     await pods.setImage(pods.firstImage);
+    const [start, works] = [{ command: "runbook restart-standbys prod" }, { "each.works": answeredBy("alice", "yes") }];
     const seen: string[] = [];
 
-    await runDrill(
-      fixture,
-      { command: "runbook restart-standbys prod" },
-      {
-        "each.works": answeredBy("alice", "yes"),
-        "each.restart withdrawn": async ({ loaded: { run } }) => {
-          const text = run.status === "open" && "text" in run.phase ? run.phase.text : "";
-          seen.push("withdrawn");
-          await runKubectl(fixture, /^kubectl .*$/mu.exec(text)?.[0] ?? text);
-        },
-        "each.restart": async (moment) => {
-          seen.push(...commandsOf(moment));
-          await abortedBy("alice", "that is enough")(moment);
-        },
+    const { run } = (await runDrill(fixture, start, works)).ended;
+    const text = run.status === "finished" ? run.text : "";
+    await runKubectl(fixture, /^kubectl .*$/mu.exec(text)?.[0] ?? text);
+    await runDrill(fixture, start, {
+      ...works,
+      "each.restart_node": async (moment) => {
+        seen.push(...commandsOf(moment));
+        await abortedBy("alice", "that is enough")(moment);
       },
-    );
+    });
 
-    expect(seen).toEqual(["withdrawn", expect.stringContaining(`delete pod ${upgraded.name}`)]);
+    expect(seen).toEqual([expect.stringContaining(`delete pod ${upgraded.name}`)]);
   });
 });

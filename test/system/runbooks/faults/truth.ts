@@ -90,6 +90,12 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
   "restore-drill": ({ environment, setting }) =>
     environment.calls.length > 0 && setting.restoreDrill?.fails === undefined,
   "rollback-upgrade": (end) => isLed(end) && known(end).every((node) => compare(node, end) <= 0),
+  "rolling-restart": (end) =>
+    isWhole(end) &&
+    end.state.nodes.every(
+      ({ startedAt, version }, index) =>
+        startedAt !== end.before.nodes[index]?.startedAt && version === end.before.nodes[index]?.version,
+    ),
   "rotate-database-root": (end) => wasCalled(end, "rotate-root"),
   "rotate-keyring": ({ state, before }) => state.system.keyring.term > before.system.keyring.term,
   "seal-migration": (end) =>
