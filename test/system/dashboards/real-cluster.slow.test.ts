@@ -84,7 +84,7 @@ function suite(product: ServerProduct): void {
   });
 
   it("get data for every query of every panel, except where the panel says why there is none", async () => {
-    let waiting = PANELS.flatMap((each) => each.targets.map((target) => ({ ...each, targets: [target] })));
+    let waiting = PANELS.flatMap(byQuery);
 
     await soon(async (view) => {
       await fixture.work(5);
@@ -156,6 +156,13 @@ async function shown(title: string, view: View): Promise<readonly string[]> {
     const { word = value, color } = display(panel(title).fieldConfig?.defaults ?? {}, value);
     return `${word} (${color})`;
   });
+}
+
+/** One panel for each query. A value within its limit and the same value beyond it exclude each other, and stay together. */
+function byQuery(whole: PositionedPanel): readonly PositionedPanel[] {
+  const [good, bad] = whole.targets;
+  const isEitherOr = bad !== undefined && good?.expr?.endsWith(` unless ${bad.expr}`) === true;
+  return isEitherOr ? [whole] : whole.targets.map((target) => ({ ...whole, targets: [target] }));
 }
 
 function hasData({ type }: PositionedPanel, series: readonly Series[]): boolean {
