@@ -44,6 +44,7 @@ steps:
         with:
           node: ${node}
           process: ${steps.before.process}
+          later: ${steps.order.remaining_names.filter(name, !(name in [node, steps.order.leader])).join(",")}
           version: ${steps.before.version}
           pod: ${steps.?current_pod.?name.orValue(node)}
           shamir: ${!steps.seal.auto_unseal && steps.kube.unsealer == ""}

@@ -123,6 +123,7 @@ steps:
               node: ${node}
               leader: ${node_is_leader}
               process: ${steps.before.process}
+              later: ${steps.order.remaining_names.filter(name, !(name in [node, steps.order.leader])).join(",")}
               version: ${steps.before.version}
               pod: ${steps.?current_pod.?name.orValue(node)}
               evicted: ${has(steps.restart)}

@@ -3,6 +3,8 @@ explicit: true
 inputs:
   node: { type: string, pattern: ".*", default: "", description: "The node that restarts next, if it is known." }
   unfinished: { type: string, pattern: ".*", description: What people must know if the run ends here. }
+  in_task:
+    { type: bool, default: false, description: "The task of the restart asks for the test, so this part does not." }
 steps:
   - { id: guard, title: "Must the KMS be tested?", check: cluster.next-step }
   - use: kms-test
@@ -20,4 +22,4 @@ steps:
     finish: stopped
 names:
   # A check that failed and was skipped does not show that the test is needless.
-  is_due: steps.?guard.?needs_kms_test.orValue(true)
+  is_due: "!inputs.in_task && steps.?guard.?needs_kms_test.orValue(true)"

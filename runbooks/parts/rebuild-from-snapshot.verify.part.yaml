@@ -105,7 +105,7 @@ steps:
     textFirst: true
     commands:
       - { only: kubernetes, run: "${scaleCommand(all_nodes)}" }
-      - else: ${startCommand("")}
+      - else: ${startCommand((nodes.unreachable_nodes + nodes.uninitialized_nodes).filter(name, name != inputs.node))}
       - { only: shamir, run: '${unsealCommand("")}' }
     labels: { skip: Add them later }
     ifSkipped: The rebuild stays unfinished, and one failure may take the cluster down.

@@ -51,7 +51,7 @@ steps:
       - elseWhen: next.target_version != "" && !in_pods
         say: Keep the version that is installed there, even if it is not ${next.target_version}.
       - { when: next.warning != "", warning: "${next.warning}" }
-    textFirst: exits_at_start || next.seal_change != ""
+    textFirst: exits_at_start || next.seal_change != "" || needs_preparation
     commands: &start_commands
       - { when: image_first, run: "${updateImageCommand(next.least_version)}" }
       - { only: kubernetes, run: "kubectl get pods -n ${steps.k8s.namespace} -o wide" }
@@ -74,7 +74,7 @@ steps:
     when: kind == "start" && for_quorum
     remedy: *unseals
     manual: *how_to_start
-    textFirst: next.seal_change != ""
+    textFirst: next.seal_change != "" || needs_preparation
     commands: *start_commands
     labels: { skip: None of them starts }
     ifSkipped: >-
@@ -129,5 +129,7 @@ steps:
     labels: { done: It is gone for good, skip: Its data is intact }
     help: *start_help
 names:
+  # The gate of a call quotes only a text that comes first.
+  needs_preparation: host_calls != "" && (next.node_state != "stopped" || next.version_check != "")
   exits_at_start: next.subject == "exit"
   may_lack_pod: in_pods && !steps.?old_pod.?found.orValue(false)

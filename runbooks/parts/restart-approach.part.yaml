@@ -19,7 +19,10 @@ steps:
     finish: stopped
   - { id: seal, title: "Read the seal of `${node}`", check: vault.seal-status, with: &node { node: "${node}" } }
   - use: kms-guard
-    with: { node: "${node}", unfinished: "Fix that, and start this runbook again. ${steps.order.states}" }
+    with:
+      node: ${node}
+      in_task: ${host_calls != ""}
+      unfinished: Fix that, and start this runbook again. ${steps.order.states}
   - { id: before, title: "Identify the process of `${node}`", check: vault.restarted, with: *node }
   # The StatefulSet is read in every turn, because the chart's values may be applied again at any time.
   - id: template

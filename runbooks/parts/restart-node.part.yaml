@@ -6,6 +6,13 @@ inputs:
   process: { type: string, pattern: ".*", default: "", description: Its `process` according to `vault.restarted`. }
   version: { type: string, pattern: ".*", default: "", description: The version that it runs. }
   pod: { type: string, pattern: ".*", default: POD, description: Its pod on Kubernetes. }
+  later:
+    {
+      type: string,
+      pattern: ".*",
+      default: "",
+      description: "The standbys whose turns follow, with commas between them.",
+    }
   evicted: { type: bool, default: false, description: sealwatch has evicted that pod. }
   shamir: { type: bool, default: false, description: It needs key shares after a restart. }
   threshold: { type: int, description: How many key shares unseal it. }
@@ -29,6 +36,9 @@ steps:
         remedy: &restart { kind: restart, node: "${inputs.node}" }
         manual:
           - &once { only: kubernetes, say: "Delete the pod of `${inputs.node}` once." }
+          - &every_node
+            elseWhen: host_calls != "" && later.size() > 0
+            say: Make your change on `${inputs.node}` and on ${later} now, because one approval restarts them all.
           - else: Make your change on `${inputs.node}`. Then restart the server, or reboot the host.
           - &outage { when: inputs.leader, say: "Requests fail for seconds, until a standby takes over." }
           - when: inputs.shamir
@@ -36,6 +46,10 @@ steps:
           - &same_version
             when: '!steps.platform.reads && inputs.version != ""'
             say: It must come back with the same version, ${inputs.version}.
+          - &kms {
+              when: 'host_calls != "" && !inputs.shamir',
+              warning: "First test the KMS: without it, a node stays sealed or exits at startup.",
+            }
           - &only_one { warning: Do not touch other nodes. }
         textFirst: true
         commands:
@@ -43,6 +57,7 @@ steps:
           - elseWhen: checks_binary
             run: ${program} version | grep ${version_pattern} && ${restartCommand(inputs.node)}
           - else: ${restartCommand(inputs.node)}
+        upcoming: ["${restartCommand(later)}"]
         ifSkipped: &ends The run ends, and no other node is restarted.
         help:
           - &no_start "- It does not start: read `${logCommand(inputs.node)}`. Usually it refuses a setting. Undo that change."
@@ -64,9 +79,11 @@ steps:
         remedy: { kind: stop, node: "${inputs.node}" }
         manual:
           - *once
+          - *every_node
           - else: Make your change on `${inputs.node}`. Then stop the server, or reboot the host. The next step starts it.
           - *outage
           - *same_version
+          - *kms
           - *only_one
         textFirst: true
         commands:
@@ -75,6 +92,7 @@ steps:
             run: ${program} version | grep ${version_pattern} && ${stopCommand(inputs.node)}
           - &own_restart { elseWhen: only_restarts, run: "${restartCommand(inputs.node)}" }
           - else: ${stopCommand(inputs.node)}
+        upcoming: ["${startCommand(inputs.node)}", "${stopCommand(later)}", "${startCommand(later)}"]
         ifSkipped: *ends
         help:
           - >-
@@ -160,10 +178,11 @@ steps:
           - { say: "When every node is healthy, start this runbook again.", offer: self }
         finish: stopped
 names:
+  later: inputs.later.split(",").filter(name, name != "")
   role: 'inputs.leader ? "the active node" : "the standby"'
   # Such a node can restart and unseal between two polls, and leave no trace.
   is_hidden: inputs.process == "" && !inputs.shamir
-  has_default_stop: stopCommand(inputs.node) == "systemctl stop " + service
+  has_default_stop: host_calls == "" && stopCommand(inputs.node) == "systemctl stop " + service
   # The team has its own `commands.restart`, and no `commands.stop`.
   only_restarts: has_default_stop && restartCommand(inputs.node) != "systemctl restart " + service
   # Patching a host may have replaced the package's binary.

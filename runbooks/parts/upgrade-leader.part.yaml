@@ -5,6 +5,7 @@ inputs:
   version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version to install. }
   pod: { type: string, pattern: ".*", default: POD, description: Its pod on Kubernetes. }
   evicted: { type: bool, default: false, description: sealwatch has evicted that pod. }
+  shamir: { type: bool, default: false, description: It needs key shares after a restart. }
   raft: { type: bool, default: true, description: The storage is raft. }
   resumes: { type: bool, default: false, description: "The runbook recovers from a fault, so none ends the run." }
 steps:
@@ -33,6 +34,10 @@ steps:
             say: "`${inputs.node}` comes back upgraded."
           - else: Leave `${inputs.node}` stopped for now.
             warning: true
+          - {
+              when: 'host_calls != "" && !inputs.shamir',
+              warning: "First test the KMS: without it, a node stays sealed or exits at startup.",
+            }
           - warning: "Do not use `step-down`: it could be elected again."
         commands:
           - only: kubernetes
@@ -40,6 +45,7 @@ steps:
           - elseWhen: guards_stop
             run: ${verifyCommand(inputs.node, inputs.version)} && ${stopCommand(inputs.node)}
           - else: ${stopCommand(inputs.node)}
+        upcoming: ["${startVersionCommand(inputs.node, inputs.version)}"]
         help:
           - when: guards_stop && !k8s.configured
             say: The command stops the node only if `./${program}` is ${inputs.version}.

@@ -5,6 +5,13 @@ inputs:
   version: { type: string, pattern: "[0-9A-Za-z.+-]+", description: The version to install. }
   leader: { type: bool, default: false, description: "It was the active node, and has been stopped." }
   pod: { type: string, pattern: ".*", default: POD, description: Its pod on Kubernetes. }
+  later:
+    {
+      type: string,
+      pattern: ".*",
+      default: "",
+      description: "The standbys whose turns follow, with commas between them.",
+    }
   evicted: { type: bool, default: false, description: sealwatch has evicted that pod. }
   shamir: { type: bool, default: false, description: It needs key shares after a restart. }
   threshold: { type: int, description: How many key shares unseal it. }
@@ -37,6 +44,10 @@ steps:
           - else: Run these on the standby `${inputs.node}`.
           - when: inputs.shamir
             say: Have ${count(inputs.threshold, "key holder")} ready.
+          - {
+              when: 'host_calls != "" && !inputs.shamir',
+              warning: "First test the KMS: without it, a node stays sealed or exits at startup.",
+            }
           - warning: Do not touch other nodes.
         commands:
           - only: kubernetes
@@ -48,6 +59,7 @@ steps:
           - else: ${stopCommand(inputs.node)}
           - { when: "!k8s.configured && !guards_stop", run: "${installCommand(inputs.node, inputs.version)}" }
           - &start { only: hosts, run: "${startCommand(inputs.node)}" }
+        upcoming: ["${restartVersionCommand(later, inputs.version)}"]
         labels: &no_start { skip: It does not start }
         ifSkipped: &no_other No other node is stopped until this one is back.
         help: &does_not_start
@@ -132,6 +144,7 @@ steps:
       stable: ${inputs.stable}
       resumes: ${inputs.resumes}
 names:
+  later: inputs.later.split(",").filter(name, name != "")
   # `&&` cannot guard several stop commands, nor one that runs on another host.
   guards_stop: 'verifyCommand("", inputs.version) != "" && ![";", "|", "\n", "NODE"].exists(s, stopCommand("").contains(s))'
   k8s: steps.node_platform

@@ -46,6 +46,7 @@ steps:
               - use: kms-guard
                 with:
                   node: ${node}
+                  in_task: ${host_calls != ""}
                   unfinished: "Do not leave the versions mixed: fix that, and start this runbook again."
               - point: before-node
               - { id: can_lead, title: Look for problems, when: node_is_leader, check: cluster.problems }
@@ -72,6 +73,7 @@ steps:
               version: ${inputs.version}
               pod: ${pod_name}
               evicted: ${has(steps.restart)}
+              shamir: ${shamir}
               raft: ${on_raft}
               resumes: ${attended}
           - id: former_leader
@@ -99,6 +101,7 @@ steps:
                   node: ${node}
                   version: ${inputs.version}
                   leader: ${node_is_leader && !is_standby_now}
+                  later: ${later}
                   pod: ${pod_name}
                   evicted: ${has(steps.restart)}
                   shamir: ${shamir}
@@ -142,6 +145,7 @@ names:
   # A team's steps at `before-node` and `after-node` may read `node`.
   node: steps.?order.?next.orValue("")
   node_is_leader: steps.?order.?next_is_leader.orValue(false)
+  later: steps.order.remaining_names.filter(name, !(name in [node, steps.order.leader])).join(",")
   pod_name: steps.?pod.?name.orValue(node)
   shamir: has(steps.seal) && !steps.seal.auto_unseal && k8s.unsealer == ""
   is_tight: has(steps.order) && (!steps.order.settled || steps.order.margin < 1)

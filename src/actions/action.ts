@@ -16,7 +16,7 @@ export type ActionContext = {
   readonly signal: AbortSignal;
   /** Everything besides the cluster. A service that is not configured is absent; see `requiredService`. */
   readonly services: ActionServices;
-  /** For a check: the id of the run that reads it. */
+  /** For a check or preconditions: the id of the run that reads it. */
   readonly run?: string;
   /** A schedule started the run. */
   readonly isScheduled?: boolean;

@@ -1,3 +1,4 @@
+import { hostActions } from "../actions/own/host-call.ts";
 import { registryFor } from "../actions/registry.ts";
 import type { ActionServices, PollCluster } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
@@ -16,6 +17,7 @@ import { createRunService, type RunningService, type RunObserver } from "../runs
 import { createDrillRecords } from "../runs/store/drill-records.ts";
 import type { Store } from "../runs/store/store.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
+import { siteOf } from "../vocabulary/site.ts";
 import { openActionServices } from "./action-services.ts";
 import { loginDependencies, openClusters } from "./clusters.ts";
 import { createPollCluster, diagnosisServices, pollTwiceIf } from "./diagnose.ts";
@@ -130,13 +132,16 @@ export function openRuns(
     return { people: await identifyAgain(sources, persons), breakGlassRole: breakGlassRoleIn(access), team: access };
   };
   const registry = registryFor(config.calls);
+  const site = (cluster: string) => current().clusters.find(({ name }) => name === cluster);
+  const actions = new Map([...registry.actions, ...hostActions(config.calls, (name) => siteOf(site(name))?.calls)]);
   const runs = createRunService({
     store: store.runs,
     locks: store.locks,
     timedLock: store.timedLock,
     holders: store.holders,
     holder: options.holder ?? holderName(),
-    ...registry,
+    checks: registry.checks,
+    actions,
     clusters,
     services: mergeServices(services, {
       ...createDiagnosisServices(diagnosis.forRuns, config),
@@ -145,7 +150,7 @@ export function openRuns(
     }),
     catalog,
     ...(files === undefined ? {} : { files }),
-    compile: (runbook, included) => compileProgram(runbook, included, registry, registry.actions),
+    compile: (runbook, included) => compileProgram(runbook, included, registry, actions),
     clock: systemClock,
     ids: systemIds,
     timers: systemTimers,
@@ -154,7 +159,7 @@ export function openRuns(
     addIncidentNote: createNoteWriter({ store, clock: systemClock, timers: systemTimers, ids: systemIds }),
     slack: config.slack,
     team: () => current().access,
-    site: (cluster) => current().clusters.find(({ name }) => name === cluster),
+    site,
     breakGlass: () => breakGlassRoleIn(current().access),
     ...(options.observeRuns === undefined ? {} : { observer: options.observeRuns }),
   });

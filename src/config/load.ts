@@ -10,6 +10,7 @@ import { checkChoices, checkNames, checkSlack, type ConfigProblem } from "./chec
 import { checkDestinations, withOthersPrefixes } from "./check-destinations.ts";
 import { checkFeatures } from "./check-features.ts";
 import { checkFiles } from "./check-files.ts";
+import { checkHostCalls } from "./check-host-calls.ts";
 import { checkStatefulSets } from "./check-stateful-sets.ts";
 import { DEFAULT_CONFIG_FILE } from "./default-file.ts";
 import { configFromEnvironment, withEnvironment, withSavedToken, type CompletedConfig } from "./environment.ts";
@@ -130,6 +131,7 @@ async function validate(
     ...checkStatefulSets(config.clusters),
     ...checkChoices(config),
     ...checkCalls(config),
+    ...checkHostCalls(config),
     ...checkClouds(config),
     ...checkAccess(config),
     ...checkSlack(config),

@@ -1,3 +1,4 @@
+import { inputSchema } from "../actions/own/values.ts";
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { suggestion } from "../lib/nearest.ts";
 import type { Call } from "../config/sections/calls.ts";
@@ -94,10 +95,10 @@ function partsOf({ kind, name }: ResponseTarget, { calls, exec }: CustomCalls): 
   }
   const call = calls.find((each) => each.name === name);
   if (call === undefined) return undefined;
-  const { inputs, proof, deliver } = call;
+  const { proof, deliver } = call;
   const hasFiles = call.danger !== "reading" && (call.program ?? call.http ?? deliver ?? proof?.program) !== undefined;
   return {
-    inputs: Object.keys(inputs),
+    inputs: Object.keys(inputSchema(call).shape),
     call: transportOf(call),
     proof: proof && transportOf(proof),
     deliver: deliver && "request",

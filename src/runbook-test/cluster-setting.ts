@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { KeyHolders, RaftPath, ServerCommands } from "../config/sections/site.ts";
+import { HostCalls, KeyHolders, RaftPath, ServerCommands } from "../config/sections/site.ts";
 import { featureKeys } from "../features/index.ts";
 import { REVOCATION_LIST_NAME } from "../vocabulary/revocation-list.ts";
 import { Duration } from "../runbook/schema.ts";
@@ -61,6 +61,9 @@ export const ClusterSetting = z.strictObject({
   shares: z.int().min(1).max(10).optional().describe("The number of key shares; default: 5."),
   threshold: z.int().min(1).max(10).optional().describe("The number of key shares needed to unseal; default: 3."),
   commands: ServerCommands.optional().describe("As `commands` of a cluster in the configuration."),
+  calls: HostCalls.optional().describe(
+    "As `calls` of a cluster in the configuration. Each succeeds and acts on the simulated node, unless `answers` makes it fail.",
+  ),
   raftPath: RaftPath.optional().describe("As `raftPath` of a cluster in the configuration."),
   keyHolders: KeyHolders.optional().describe("As `keyHolders` of a cluster in the configuration."),
   electionTakes: Duration.optional().describe("How long the cluster has no leader after losing one; default: 0."),

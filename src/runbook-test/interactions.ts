@@ -1,4 +1,5 @@
 import { isWithdrawn } from "../runs/engine/guard.ts";
+import { mayRetryCalls } from "../runs/engine/host-work.ts";
 import type { OpenRun, Phase } from "../runs/engine/run.ts";
 import { currentAnswerSpec } from "../runs/engine/task-answers.ts";
 import { actionsOf, type UserAction, type Interaction } from "./test-file.ts";
@@ -55,6 +56,7 @@ export function canPerform(interaction: Interaction, run: OpenRun): boolean {
   if (interaction.refused !== undefined) return WAITING_PHASES.includes(phase.name);
   if (interaction.confirm !== undefined && isWithdrawn(phase)) return false;
   if (interaction.answer !== undefined) return currentAnswerSpec(run) !== undefined;
+  if (interaction.retry !== undefined && mayRetryCalls(run)) return true;
   const possible = PHASES[actionOf(interaction)] ?? WAITING_PHASES;
   return possible.includes(phase.name) || (possible === WAITING_PHASES && interaction.after !== undefined);
 }

@@ -9,6 +9,7 @@ import { readText } from "../lib/files/read-text.ts";
 import { formatFinding, type Finding } from "../lib/finding.ts";
 import {
   isRunbookFile,
+  builtinRunbooks,
   runbookFolderOf,
   TEST_FILE_SUFFIX,
   testFilesOf,
@@ -21,7 +22,8 @@ import type { CustomCalls } from "./scripted-response.ts";
 import { createUsers } from "./users.ts";
 import { readTestFile } from "./read-test-file.ts";
 import type { RunbookTestFile, PreparedTest } from "./test-file.ts";
-import { settingOf } from "./cluster-setting.ts";
+import { settingOf, type ClusterSetting } from "./cluster-setting.ts";
+import { simulatedHostActions } from "./environment/host-calls.ts";
 
 export type TestSuite = {
   readonly file: string;
@@ -79,7 +81,7 @@ async function loadOne(
   if (!own.ok) return own.findings;
   const declarations = registryFor(own.calls);
   const { runbooks, parts, findings } = await loadWithShipped({
-    directory: await runbookFolderOf(dirname(file)),
+    directory: await folderWith(`${id}.yaml`, await runbookFolderOf(dirname(file))),
     includable,
     declarations,
     only: [`${id}.yaml`],
@@ -88,6 +90,12 @@ async function loadOne(
   const reading = readTestFile({ file, text, id, entry, own });
   if (!reading.ok || entry === undefined) return [...findings, ...(reading.ok ? [] : reading.findings)];
   return suiteOf(file, reading.file, { entry, own, registry: declarations });
+}
+
+/** A team may test a shipped runbook with its own calls, without a copy of that runbook. */
+async function folderWith(name: string, own: string): Promise<string> {
+  const has = async (folder: string): Promise<boolean> => (await stat(join(folder, name)).catch(() => false)) !== false;
+  return !(await has(own)) && (await has(builtinRunbooks)) ? builtinRunbooks : own;
 }
 
 const NamesConfig = z.object({ config: z.string().min(1).optional() });
@@ -116,7 +124,9 @@ type SuiteDependencies = { readonly entry: CatalogEntry; readonly own: CustomCal
 
 function suiteOf(file: string, written: RunbookTestFile, { entry, own, registry }: SuiteDependencies): TestSuite {
   const { cluster, inputs, answers, people, tests } = written;
-  const program = compileProgram(entry.runbook, entry.included, registry, registry.actions);
+  const actionsFor = ({ calls }: ClusterSetting) =>
+    new Map([...registry.actions, ...simulatedHostActions(own.calls, calls)]);
+  const program = compileProgram(entry.runbook, entry.included, registry, actionsFor(cluster));
   // Compiled once for all executions, because compiling takes longer than running a test.
   const compile: CompileRun = () => program;
   const users = createUsers(people);
@@ -128,7 +138,8 @@ function suiteOf(file: string, written: RunbookTestFile, { entry, own, registry 
       test,
       entry,
       compile,
-      ...registry,
+      checks: registry.checks,
+      actions: actionsFor(settingOf(cluster, test.cluster)),
       own,
       answers: [...test.answers, ...answers],
       users,

@@ -1,3 +1,4 @@
+import { hostCallMistakes } from "../config/check-host-calls.ts";
 import type { DocumentPath, Positions } from "../lib/document/positions.ts";
 import { readDocument, sortFindings } from "../lib/document/read-document.ts";
 import type { Finding } from "../lib/finding.ts";
@@ -38,6 +39,7 @@ export function readTestFile({
   const problems = [
     ...ofFile(value, id),
     ...checkResponses(value, own),
+    ...hostCallProblems(value, own),
     ...(entry === undefined ? [] : problemsOf(value, entry)),
   ];
   const findings = problems.map((problem) => findingOf(file, problem, positions));
@@ -64,6 +66,20 @@ function ofFile({ runbook, tests }: RunbookTestFile, id: string): readonly Probl
   if (runbook === id) return twice;
   const message = `"${runbook}" is not the runbook of this file; write ${id}, or call the file ${runbook}.test.yaml`;
   return [{ path: ["runbook"], rule: "file-name", message }, ...twice];
+}
+
+function hostCallProblems({ cluster, tests }: RunbookTestFile, { calls }: CustomCalls): readonly Problem[] {
+  const settings = [
+    { at: ["cluster"], own: cluster },
+    ...tests.map((test, index) => ({ at: ["tests", index, "cluster"], own: test.cluster })),
+  ];
+  return settings.flatMap(({ at, own }) =>
+    [...hostCallMistakes({ ...own, name: own.name ?? cluster.name ?? "prod" }, calls)].map(([path, message]) => ({
+      path: [...at, "calls", ...path],
+      rule: "invalid-host-call",
+      message,
+    })),
+  );
 }
 
 function problemsOf(file: RunbookTestFile, entry: CatalogEntry): readonly Problem[] {

@@ -190,6 +190,7 @@ function compileManual(step: ManualStep, compiler: FieldCompiler, { before, afte
     ...(step.remedy && { remedy: compileRemedy(step.remedy, compiler, before) }),
     text: compiler.text(["manual"], step.manual, before),
     commands: compiler.chains(["commands"], step.commands, before),
+    upcoming: compiler.chains(["upcoming"], step.upcoming ?? [], before),
     watch:
       watch === undefined
         ? undefined

@@ -60,6 +60,7 @@ type CompiledManual = Common & {
   readonly text: CompiledText;
   readonly remedy?: CompiledRemedy;
   readonly commands: Chains;
+  readonly upcoming: Chains;
   readonly textFirst: Expression | boolean | undefined;
   readonly secrets: Expression | boolean | undefined;
   readonly watch: CompiledWatch | undefined;

@@ -63,8 +63,13 @@ function choose(chain: readonly CompiledSentence[], values: ExpressionValues): r
 }
 
 /** Throws like `renderCommand`, and also if a condition cannot be evaluated. */
-export function writeCommands({ chains }: Chains, values: ExpressionValues): readonly string[] {
-  return chains.flatMap((chain) => choose(chain, values)).flatMap(({ template }) => renderCommands(template, values));
+export function writeCommands(commands: Chains, values: ExpressionValues): readonly string[] {
+  return chosenCommands(commands, values).flatMap((template) => renderCommands(template, values));
+}
+
+/** Throws if a condition cannot be evaluated. */
+export function chosenCommands({ chains }: Chains, values: ExpressionValues): readonly Template[] {
+  return chains.flatMap((chain) => choose(chain, values)).map(({ template }) => template);
 }
 
 /** Writes the table as a list, with the likely causes first and in bold. `causes` has their subjects. */

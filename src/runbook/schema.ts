@@ -120,6 +120,13 @@ export const ManualStep = z.strictObject({
     .max(MAX_COMMANDS)
     .default([])
     .describe("Commands to copy; values are quoted for the shell."),
+  upcoming: z
+    .array(Command)
+    .max(MAX_COMMANDS)
+    .optional()
+    .describe(
+      "The commands that the next tasks will give, node by node. Where the cluster's `calls` replace the commands, this task's approval covers those too.",
+    ),
   remedy: Remedy.optional().describe("What the work does to nodes, so that it is withdrawn while it is unsafe."),
   watch: ManualWatch.optional().describe("A check that detects when the work is done."),
   instead: z

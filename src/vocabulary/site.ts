@@ -1,3 +1,4 @@
+import type { HostCallNames } from "./host-calls.ts";
 import type { OperatorFacts } from "./kubernetes-operators.ts";
 
 type ServerCommand = "start" | "stop" | "restart" | "install" | "verify" | "log";
@@ -6,6 +7,7 @@ type ServerCommand = "start" | "stop" | "restart" | "install" | "verify" | "log"
 export type Site = {
   readonly commands?:
     { readonly [name in Exclude<ServerCommand, "verify">]?: readonly string[] | undefined } | undefined;
+  readonly calls?: HostCallNames | undefined;
   readonly keyHolders?: readonly string[] | undefined;
   readonly raftPath?: string | undefined;
   readonly placement?: Placement | undefined;
@@ -31,9 +33,13 @@ type PlacementSource = {
 };
 
 /** Copies only what commands need, because a run stores the result. Undefined if there is nothing to copy. */
-export function siteOf({ commands, keyHolders, raftPath }: Site = {}, source?: PlacementSource): Site | undefined {
+export function siteOf(
+  { commands, calls, keyHolders, raftPath, readOnly }: Site & { readonly readOnly?: boolean | undefined } = {},
+  source?: PlacementSource,
+): Site | undefined {
   const site = {
     ...(commands && { commands }),
+    ...(calls && readOnly !== true && { calls }),
     ...(keyHolders && { keyHolders }),
     ...(raftPath && { raftPath }),
     ...(source && { placement: placementOf(source) }),

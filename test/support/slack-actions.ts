@@ -140,7 +140,8 @@ export async function approve(
 
 /** Presses "Try again" where a step failed. */
 export async function retry(fixture: SlackFixture, { run }: LoadedRun, person: PersonName): Promise<void> {
-  const message = await findPrompt(fixture, run.id, `stuck:${stepOf(run)}:`);
+  const isTask = run.status === "open" && run.phase.name === "manual";
+  const message = await findPrompt(fixture, run.id, isTask ? questionOf(run) : `stuck:${stepOf(run)}:`);
   await press(fixture, person, message, ACTIONS.retry);
 }
 

@@ -36,6 +36,7 @@ const CEL_METHODS: Readonly<Record<(typeof METHODS)[number], Example>> = {
   ],
   orValue: ["steps.?skipped.?voters.orValue(0)", "0", "A value that was read with `.?`, or this one if it is absent."],
   size: ['"vault".size()', "5", "The same as the function `size`."],
+  split: ['"a,b".split(",")', '["a","b"]', "The parts of a string between this separator."],
   startsWith: ['"auth/oidc".startsWith("auth/")', "true", "Whether a string starts with this prefix."],
   trim: ['" a ".trim()', '"a"', "A string without the white space around it."],
   upperAscii: ['"Prod".upperAscii()', '"PROD"', "A string in upper case."],

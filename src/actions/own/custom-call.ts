@@ -1,12 +1,13 @@
 import { z } from "zod";
 import type { Call } from "../../config/sections/calls.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { FailureError } from "../../lib/failure.ts";
+import type { Failure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
 import { asText } from "../../vocabulary/placeholders.ts";
 import {
   defineAction,
   defineCheck,
+  ProgramFailure,
   type Action,
   type ActionContext,
   type Check,
@@ -83,7 +84,7 @@ function outputSchema(call: Call): z.ZodObject {
 function explain(filled: FilledCall): ReturnType<Action["explain"]> {
   const { description, proof } = filled.call;
   return {
-    call: describe(filled).text,
+    call: describeCall(filled).text,
     cost: description,
     proof: proof === undefined ? "None is configured: nothing verifies its effect." : `${proofText(filled, proof)}.`,
   };
@@ -97,7 +98,7 @@ function describeResponse({ request, program, deliver: delivery }: Call, output:
 }
 
 /** The resolved call, for people and as the value that their approval is bound to. */
-function describe(filled: FilledCall): { readonly text: string; readonly value: Json } {
+export function describeCall(filled: FilledCall): { readonly text: string; readonly value: Json } {
   const { request, http, program, deliver: delivery } = filled.call;
   if (http !== undefined) {
     const resolved = fillHttp(filled, "call", http);
@@ -120,7 +121,7 @@ function describe(filled: FilledCall): { readonly text: string; readonly value: 
 
 async function readFacts(context: ActionContext, filled: FilledCall): Promise<readonly Precondition[]> {
   const { request, program, proof, deliver: delivery, http } = filled.call;
-  const value = { call: describe(filled).value, proof: proof === undefined ? null : proofText(filled, proof) };
+  const value = { call: describeCall(filled).value, proof: proof === undefined ? null : proofText(filled, proof) };
   const programs = [program?.argv, proof?.program?.argv];
   const sent = http ?? delivery;
   const [targetFacts, ...others] = await Promise.all([
@@ -129,7 +130,7 @@ async function readFacts(context: ActionContext, filled: FilledCall): Promise<re
     ...(sent === undefined ? [] : [readFilesFact(context, filled, sent)]),
     ...(proof === undefined ? [] : [readProofFact(context, filled, proof)]),
   ]);
-  const declared = { name: "call", ok: true, value, text: `the configuration declares ${describe(filled).text}` };
+  const declared = { name: "call", ok: true, value, text: `the configuration declares ${describeCall(filled).text}` };
   return [targetFacts, declared, ...others].flat();
 }
 
@@ -142,7 +143,7 @@ async function readVaultFacts(context: ActionContext, filled: FilledCall, reques
   const minted = mintingFor(filled.call, request).nameFor(filled.values);
   return await readActivePreconditions(context, async (active) => [
     context.cluster.operator.kind === "read-only"
-      ? readOnlyRefusal(context, `make the call yourself (${describe(filled).text})`)
+      ? readOnlyRefusal(context, `make the call yourself (${describeCall(filled).text})`)
       : await readPermittedPrecondition(context, active, [rule], minted),
   ]);
 }
@@ -196,11 +197,12 @@ async function run(context: ActionContext, filled: FilledCall, program: NonNulla
       : { exit_code: end.exitCode, ...readOutputs(call, toProgramResponse(end)) };
   if (changes) throw toProgramFailure(call.name, end);
   const last = end.output.trimEnd().split("\n").slice(-3).join(" / ");
-  throw new FailureError({
+  const failure: Failure = {
     reason: end.timedOut ? "timeout" : "server-error",
     retryable: true,
     message: `cannot read ${call.name}: it ${describeExit(end)}${last === "" ? "" : `, and wrote: ${last}`}; check the program, or add its exit code to \`program.expect\` in the configuration`,
-  });
+  };
+  throw new ProgramFailure(failure, { text: last, cut: true });
 }
 
 async function probe(context: ActionContext, filled: FilledCall, attempt: ProbedAttempt): Promise<Probe> {

@@ -9,7 +9,7 @@ import { DrillSchedule } from "./backup/drill-schedule.ts";
 import { Clients } from "./clients.ts";
 import { Kubernetes } from "./kubernetes.ts";
 import { NodeAuditLog, NodeLog } from "./server-logs.ts";
-import { KeyHolders, RaftPath, ServerCommands } from "./site.ts";
+import { HostCalls, KeyHolders, RaftPath, ServerCommands } from "./site.ts";
 import { KubernetesName, LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";
 
 const port = z.int().min(1).max(65_535).default(8200).describe("Port of the API.");
@@ -185,6 +185,9 @@ export const Cluster = z
       ),
     commands: ServerCommands.optional().describe(
       "What runbooks tell people to type, off Kubernetes. sealwatch never runs these.",
+    ),
+    calls: HostCalls.optional().describe(
+      "Names of top-level `calls` that sealwatch makes after an approval, where a runbook would give a person these commands.",
     ),
     raftPath: RaftPath.optional().describe(
       '`path` in `storage "raft"` on the hosts, for commands; may hold `{node}`. Default: people replace RAFT_PATH.',

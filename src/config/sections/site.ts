@@ -40,6 +40,18 @@ export const ServerCommands = z.strictObject({
   ),
 });
 
+const CallName = z.string().min(1).optional();
+
+export const HostCalls = z.strictObject({
+  stop: CallName.describe("Stops the server on `{node}` with SIGTERM."),
+  start: CallName.describe("Starts the server on `{node}`."),
+  restart: CallName.describe("Restarts the server on `{node}`; default: `stop`, then `start`."),
+  install: CallName.describe("Installs `{version}` on the stopped `{node}`, and does not start it."),
+  verify: CallName.describe(
+    "A `reading` call that fails unless `{version}` can be installed on `{node}`. `install` needs it.",
+  ),
+});
+
 export const RaftPath = Line.regex(
   /^\/+(?:[^/{}]|\{node\})(?:[^{}]|\{node\})*$/u,
   "an absolute path like /opt/vault/data, with no other placeholder than {node}",

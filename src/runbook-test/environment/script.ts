@@ -29,6 +29,8 @@ export type Script = {
   readonly notification: (name: string) => ScriptedCall | undefined;
   /** Throws `refused` if the test has no response, and records that in `problems`. */
   readonly reply: (scripted: ScriptedCall, part: Part) => Reply;
+  /** The response to the call itself, if the test has one. */
+  readonly find: (scripted: ScriptedCall) => Reply | undefined;
   readonly isMissing: (scripted: ScriptedCall) => boolean;
   /** From now on, the proof of this call with these values reads its `after`. */
   readonly arrived: (scripted: ScriptedCall) => void;
@@ -70,6 +72,7 @@ export function createScript(own: CustomCalls): Script {
         problems = [`${message}; add one to the test, or to the top of its file:`, ...sampleLines(about, own)];
       throw new FailureError({ reason: "refused", retryable: false, message });
     },
+    find: (about) => entries.find((each) => matches(each.answer, about) && partOf(each, "call", undefined))?.answer,
     isMissing: (about) =>
       entries.find(({ answer: response }) => response.missing !== undefined && matches(response, about))?.answer
         .missing === true,

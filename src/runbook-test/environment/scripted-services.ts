@@ -14,6 +14,7 @@ import { toCommand } from "../../app/action-services.ts";
 import { CallAbortedError } from "../../lib/wire/send.ts";
 import { requestFailure } from "../../lib/wire/service-client.ts";
 import type { CustomCalls, Reply } from "../scripted-response.ts";
+import type { SimulatedHosts } from "./host-calls.ts";
 import { statusOf, type ScriptedCall, type Part } from "./script.ts";
 import type { TestEnvironment } from "./test-environment.ts";
 
@@ -28,8 +29,9 @@ type ServiceDependencies = {
 export function scriptedServices(
   own: CustomCalls,
   dependencies: ServiceDependencies,
-): Pick<ActionServices, "exec" | "http" | "httpProbes"> {
+): Pick<ActionServices, "exec" | "http" | "httpProbes"> & SimulatedHosts {
   return {
+    hosts: dependencies,
     exec: scriptedPrograms(own, dependencies),
     http: scriptedHttp(dependencies),
     httpProbes: scriptedProbes(dependencies),

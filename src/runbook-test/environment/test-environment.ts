@@ -84,6 +84,7 @@ export type TestEnvironment = {
   readonly deliver: (node: string, request: SimulatedRequest) => Promise<Reply | undefined>;
   /** Sends a call that changes something. Returns undefined if the process dies at this point. */
   readonly send: <T>(arrive: DeliverCall<T>) => Promise<T | undefined>;
+  readonly change: (all: readonly Change[]) => Promise<void>;
   /** A counter that rises with everything that happens, so that the executor can detect when the test is idle. */
   readonly activity: () => number;
 };

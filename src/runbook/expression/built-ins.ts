@@ -2,6 +2,7 @@ import { EvaluationError, type Environment } from "@marcbachmann/cel-js";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration, parseDuration } from "../../lib/duration.ts";
 import { formatIsoTime, parseIsoTime } from "../../lib/iso-time.ts";
+import { HOST_OPERATIONS } from "../../vocabulary/host-calls.ts";
 import type { Site } from "../../vocabulary/site.ts";
 import { COMMANDS, declareCommands } from "./server-commands.ts";
 
@@ -12,6 +13,8 @@ export const BUILT_IN_NAMES = {
   program: "The product's CLI binary: `bao` for OpenBao, or else `vault`.",
   service: "The usual name of the product's service and package: `openbao` for OpenBao, or else `vault`.",
   key_holders: "The cluster's `keyHolders` from the configuration, joined by commas; empty if it names none.",
+  host_calls:
+    "The operations for which the cluster names `calls`, such as `stop, start`; empty if people do all work on the hosts.",
   today: "The day on which the run began, in UTC: `2026-12-26`. It stays the same when the run passes midnight.",
   now: "The present time in UTC: `2026-12-26T03:05:00Z`. Times of this form can be compared with `<` and `>`.",
 } as const;
@@ -137,6 +140,7 @@ export function builtInValues({
     program: product === "openbao" ? "bao" : "vault",
     service: product === "openbao" ? "openbao" : "vault",
     key_holders: site?.keyHolders?.join(", ") ?? "",
+    host_calls: HOST_OPERATIONS.filter((operation) => site?.calls?.[operation] !== undefined).join(", "),
     today: writeTime(startedAt).slice(0, "YYYY-MM-DD".length),
     now: writeTime(now),
   };
@@ -149,7 +153,7 @@ export function builtInValues({
 
 /** Whether the runbooks may read the product. It searches their text, so a word in their prose also gives true. */
 export function mayReadProduct(runbooks: unknown): boolean {
-  return /(?<![\w.])(?:product|program|service|[a-z]\w*Command)\b/u.test(
+  return /(?<![\w.])(?:product|program|service|host_calls|[a-z]\w*Command)\b/u.test(
     JSON.stringify(runbooks).replaceAll("\\n", " "),
   );
 }

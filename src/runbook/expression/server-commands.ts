@@ -4,6 +4,11 @@ import { NODE_COMMANDS, nodeCommand, type CommandContext, type NodeCommand } fro
 /** The compiler passes this variable, a `CommandContext` as JSON, as the first argument of the functions. */
 export const COMMANDS = "commands__";
 
+/** With this as the value of `COMMANDS`, each function gives its `CommandData` as JSON instead of a command. */
+export const AS_DATA = "data";
+
+export type CommandData = { readonly name: NodeCommand; readonly nodes: readonly string[]; readonly argument: string };
+
 export const COMMAND_FUNCTIONS: ReadonlyMap<string, NodeCommand> = new Map(
   NODE_COMMANDS.map((name) => [`${name}Command`, name]),
 );
@@ -38,7 +43,9 @@ export function declareCommands(environment: Environment): Environment {
       environment.registerFunction(
         `${called}(string, ${type}${WITH_ARGUMENT.has(name) ? ", string" : ""}): string`,
         (context: string, first: unknown, second?: string) =>
-          callCommand(name, JSON.parse(context) as CommandContext, first, second),
+          context === AS_DATA
+            ? JSON.stringify({ name, nodes: [first].flat().map(String), argument: second ?? "" } satisfies CommandData)
+            : callCommand(name, JSON.parse(context) as CommandContext, first, second),
       );
   return environment;
 }

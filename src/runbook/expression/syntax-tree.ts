@@ -20,6 +20,7 @@ export const METHODS = [
   "or",
   "orValue",
   "size",
+  "split",
   "startsWith",
   "trim",
   "upperAscii",

@@ -18,6 +18,7 @@ import { withSummary } from "./failure-summary.ts";
 import { ENDS_HERE, finishEarly, includeOutputs } from "./finish.ts";
 import { isClosing, reachedText, requestGoal } from "./goal.ts";
 import { guardCall, newGuard } from "./guard.ts";
+import { offerHostCalls } from "./host-task.ts";
 import { notificationStep } from "./notifications.ts";
 import { withOperatorNotes } from "./operator-notes.ts";
 import { messageOf, showValue, stepProgram, type Program, type ScopeValues, type StepProgram } from "./program.ts";
@@ -188,9 +189,9 @@ function beginKind(run: OpenRun, beginning: StepStart): readonly RunEvent[] {
   if ("do" in step) return beginCall(run, step, beginning);
   if ("forEach" in step) return [beginLoop(run, step, beginning)];
   if ("include" in step) return [beginInclude(run, step, beginning)];
-  if (run.dryRun && ("ask" in step || "manual" in step)) return [assume(step, beginning)];
+  if ("manual" in step) return beginManual(run, step, beginning);
+  if (run.dryRun && "ask" in step) return [assume(step, beginning)];
   if ("ask" in step) return [{ type: "AskBegun", at, step: path, ...messageOf(compiled, scope), answer: step.answer }];
-  if ("manual" in step) return [beginManual(run, step, beginning)];
   return say(run, beginning);
 }
 
@@ -270,13 +271,16 @@ function beginInclude(run: OpenRun, step: IncludeStep, { path, compiled, scope, 
 }
 
 /** A step with a remedy first consults the diagnosis (decide-guard.ts). */
-function beginManual(run: OpenRun, step: ManualStep, beginning: StepStart): RunEvent {
-  const { path, compiled, scope, at } = beginning;
+function beginManual(run: OpenRun, step: ManualStep, beginning: StepStart): readonly RunEvent[] {
+  const { path, compiled, scope, at, program } = beginning;
+  if (run.dryRun && run.site?.calls === undefined) return [assume(step, beginning)];
   const declared = compiled.remedy?.(scope);
   const remedy = declared && afterEarlierApproval(declared, run);
-  if (remedy === undefined) return instructionOf(step, beginning);
-  const guard = newGuard(allowWipedNodes(remedy, run), compiled.title(scope));
-  return { type: "CheckRequested", at, step: path, call: guardCall(guard), guard };
+  const guard = remedy && newGuard(allowWipedNodes(remedy, run), compiled.title(scope));
+  if (guard && !run.dryRun) return [{ type: "CheckRequested", at, step: path, call: guardCall(guard), guard }];
+  const instruction = instructionOf(step, beginning);
+  const calls = offerHostCalls({ ...run, hostWork: undefined }, { instruction, guard, scope, program });
+  return calls ?? [run.dryRun ? assume(step, beginning) : instruction];
 }
 
 export function instructionOf(

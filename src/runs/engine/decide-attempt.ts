@@ -5,9 +5,11 @@ import { definitionPath } from "../../runbook/steps.ts";
 import { advance, fail } from "./advance.ts";
 import { valuesAt } from "./blocks.ts";
 import type { Command } from "./commands.ts";
+import { hostCallDone, hostCallFailure, hostCallNotDone } from "./decide-host-call.ts";
 import { followedBy, emit, nothing, refusal, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import { withFullStop } from "./failure-summary.ts";
+import { openHostWork } from "./host-work.ts";
 import { resultMessage, type Program } from "./program.ts";
 import { predatesRestore } from "./restored.ts";
 import type { OpenRun, Phase, Plan, ProbingPhase } from "./run.ts";
@@ -39,6 +41,20 @@ export function recordPerformed(command: Command<"record-performed">, run: OpenR
   if (phase.name !== "attempted" || phase.attempt.id !== command.attempt) return nothing;
   // The caller lost the run during the call. Its response is ignored; the new driver probes for the effect.
   if (command.epoch !== run.epoch) return nothing;
+  const { outcome, at } = command;
+  const work = openHostWork(run, phase.step);
+  if (outcome.ok || work === undefined) return recordResponse(command, run, phase, program);
+  // A node that does not answer proves nothing about a call that has failed, because its host may be cut off.
+  const failure = hostCallFailure(work, outcome.failure.message, command.printed);
+  return emit(...fail(run, { step: phase.step, failure, at, program }));
+}
+
+function recordResponse(
+  command: Command<"record-performed">,
+  run: OpenRun,
+  phase: AttemptedPhase,
+  program: Program,
+): Decision {
   const { outcome, at, credential } = command;
   const { step } = phase;
   const kind = command.isRevoked ? "token-revoked" : "token-unverified";
@@ -130,12 +146,16 @@ export function recordProbe(command: Command<"record-probe">, run: OpenRun, prog
   if (at < deadline || (progressAt !== undefined && at < progressAt + verifyWithin(plan, program))) return nothing;
   if (command.verdict === "unknown" || progressAt !== undefined)
     return emit(...outcomeUnknown(run, phase, { at, evidence, program }));
-  return emit(...provenNotDone(run, phase, { at, evidence, program }));
+  const work = openHostWork(run, phase.step);
+  const proof = { at, evidence, program };
+  return emit(...(work ? hostCallNotDone(run, work, phase.cause, proof) : provenNotDone(run, phase, proof)));
 }
 
 type Proof = { readonly at: number; readonly evidence: string; readonly program: Program };
 
 function provenDone(run: OpenRun, phase: ProbingPhase, { at, evidence, program }: Proof): readonly RunEvent[] {
+  const work = openHostWork(run, phase.step);
+  if (work !== undefined) return hostCallDone(run, work, { at, evidence, program });
   // An instance that cannot compile the runbook has no steps, and still records what a call did.
   const compiled = program.steps.get(definitionPath(phase.step));
   const shown = compiled?.shows && resultMessage(compiled, { ...valuesAt(run, phase.step, at), result: phase.output });
@@ -160,6 +180,8 @@ function provenDone(run: OpenRun, phase: ProbingPhase, { at, evidence, program }
 
 /** People must decide. A run that is being aborted records the doubt and ends. */
 function outcomeUnknown(run: OpenRun, phase: ProbingPhase, { at, evidence, program }: Proof): readonly RunEvent[] {
+  const work = openHostWork(run, phase.step);
+  if (work !== undefined) return fail(run, { step: phase.step, failure: hostCallFailure(work, evidence), at, program });
   if (run.cancelling === undefined) return [{ type: "OutcomeUnknown", at, step: phase.step, evidence }];
   const message = `whether ${phase.plan.call.name} took effect is not known: ${evidence}`;
   return fail(run, {

@@ -13,8 +13,9 @@ import type { RunEvent } from "./events.ts";
 import { shownText, summarizeFailure, withFullStop, withSummary } from "./failure-summary.ts";
 import { finishEarly } from "./finish.ts";
 import { guardOf, isWithdrawn } from "./guard.ts";
+import { openHostWork } from "./host-work.ts";
 import { messageOf, resultMessage, stepProgram, type Message, type Program } from "./program.ts";
-import type { OpenRun, Values, WaitingPhase } from "./run.ts";
+import type { Gate, OpenRun, Values, WaitingPhase } from "./run.ts";
 import { currentStall, detectStall } from "./stall.ts";
 
 /** Records a reading: of a step's check, of the goal, or of the diagnosis about a remedy. */
@@ -73,6 +74,7 @@ function describeRealRun(run: OpenRun, step: string): string | undefined {
 /** The step ends when its condition holds. Progress is stored only when it changes. */
 export function recordPoll(command: Command<"record-poll">, run: OpenRun, program: Program): Decision {
   const { phase } = run;
+  if (phase.name === "gate") return recordPollAtGate(command, run, phase.gate, program);
   if ((phase.name !== "waiting" && phase.name !== "manual") || phase.step !== command.step) return nothing;
   const evaluation = evaluatePoll(command, run, program);
   const { step, at } = command;
@@ -89,6 +91,18 @@ export function recordPoll(command: Command<"record-poll">, run: OpenRun, progra
   return (text === phase.progress && stall === currentStall(run)) || isWithdrawn(phase)
     ? nothing
     : emit({ type: "Polled", at, step, progress: text, annotations, stall });
+}
+
+/** A task whose effect is there needs no calls, whoever has done it. */
+function recordPollAtGate(command: Command<"record-poll">, run: OpenRun, { id }: Gate, program: Program): Decision {
+  const { step, at } = command;
+  const evaluation = openHostWork(run, step) && evaluatePoll(command, run, program);
+  if (evaluation?.done !== true) return nothing;
+  const voided: RunEvent = { type: "GateVoided", at, gate: id, differences: ["the task is done without its calls"] };
+  const { result, text, annotations } = evaluation;
+  return emit(
+    ...followedBy(run, [voided], (state) => succeed(state, { step, result, text, annotations, at }, program)),
+  );
 }
 
 export function timeOut(

@@ -3,6 +3,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import type { Failure } from "../../lib/failure.ts";
 import type { Team } from "../../people/access/team.ts";
 import type { DoStep } from "../../runbook/schema.ts";
+import { hostCallOf, REMEDY_FACT } from "../../vocabulary/host-calls.ts";
 import { advance, fail, requestCall, wantsLock } from "./advance.ts";
 import { stepOf } from "./blocks.ts";
 import type { PreconditionReading, Command } from "./commands.ts";
@@ -13,11 +14,15 @@ import { leftOutChange } from "./dry-run.ts";
 import type { RunEvent } from "./events.ts";
 import { withFullStop } from "./failure-summary.ts";
 import { gateTerms } from "./gate-terms.ts";
-import { planDifferences, planHash } from "./plan.ts";
+import { planHash } from "./plan.ts";
 import type { Program } from "./program.ts";
 import { RESTORE_WARNING } from "./restored.ts";
 import type { Gate, OpenRun, Plan, ResolvedCall } from "./run.ts";
 import { warnAtGate } from "./approver-shortage.ts";
+import { needsPhrase } from "./guard.ts";
+import { requestGate, sequenceDifferences, withTaskTerms } from "./host-sequence.ts";
+import { showTask } from "./host-task.ts";
+import { openHostWork } from "./host-work.ts";
 import { approvalsReached } from "./vote-expiry.ts";
 
 /** Preconditions are read twice: before the gate opens, and again after it is approved. */
@@ -46,6 +51,10 @@ function openGate(
   if (!outcome.ok) return fail(run, { step, failure: outcome.failure, at, program });
   if (run.dryRun) return planned(command, run, { call, program });
   const broken = outcome.value.preconditions.filter(({ ok }) => !ok);
+  const work = openHostWork(run, step);
+  // A gate lists only the calls that are left, and a task to which the diagnosis objects is withdrawn.
+  if (work !== undefined && hostCallOf(call)?.position !== 0) return [requestGate(run, work, at)];
+  if (work !== undefined && broken.some(({ name }) => name === REMEDY_FACT)) return [showTask(work, at)];
   if (broken.length > 0) {
     return fail(run, {
       step,
@@ -61,14 +70,16 @@ function openGate(
   const plan = planOf(run, call, outcome.value, program);
   if (isHeld(run, plan.danger)) return [{ type: "StepHeld", at, step, call }];
   const team = teamOf(outcome.value);
-  const gate = gateFor(run, plan, { step, at, differences }, team);
+  const gate = gateFor(run, plan, { step, at, differences: work?.differences ?? differences }, team);
   return [{ type: "GateOpened", at, gate }, ...warnAtGate(gate, run, { team, at })];
 }
 
-function refusedByFacts({ cluster }: OpenRun, { name }: ResolvedCall, broken: readonly string[]): Failure {
+function refusedByFacts({ cluster }: OpenRun, call: ResolvedCall, broken: readonly string[]): Failure {
+  const subject =
+    hostCallOf(call) === undefined ? `cannot ${call.name} on ${cluster}` : "sealwatch cannot make its calls";
   const more = broken.length > 1 ? ` (+${broken.length - 1} more)` : "";
   return {
-    ...refusal(`cannot ${name} on ${cluster}: ${broken.join("; ")}`),
+    ...refusal(`${subject}: ${broken.join("; ")}`),
     summary: withFullStop(`Not possible now: ${broken[0]}${more}`),
   };
 }
@@ -105,7 +116,7 @@ function planned(
 export function planOf(run: OpenRun, call: ResolvedCall, reading: PreconditionReading, program: Program): Plan {
   const facts = program.actions.get(call.name);
   if (facts === undefined) throw new Error(`no facts for action "${call.name}"`);
-  return {
+  const plan: Plan = {
     call,
     danger: facts.danger,
     effect: facts.effect,
@@ -116,6 +127,7 @@ export function planOf(run: OpenRun, call: ResolvedCall, reading: PreconditionRe
     explain: reading.explain,
     ...(reading.withoutProof !== undefined && { withoutProof: reading.withoutProof }),
   };
+  return withTaskTerms(plan, run.hostWork, program);
 }
 
 function gateFor(
@@ -125,6 +137,8 @@ function gateFor(
   team: Team | undefined,
 ): Gate {
   const terms = gateTerms(plan.danger, (stepOf(run, step) as DoStep).gate, team);
+  const remedy = openHostWork(run, step)?.guard?.remedy;
+  const isTyped = terms.typedPhrase || (remedy?.irreversible !== undefined && needsPhrase(remedy));
   return {
     id: `${step}.${run.gates.length + 1}`,
     step,
@@ -134,7 +148,7 @@ function gateFor(
     notTheStarter: terms.notTheStarter,
     groups: terms.groups,
     votesExpireMs: terms.votesExpireMs,
-    phrase: terms.typedPhrase ? run.cluster : undefined,
+    phrase: isTyped ? run.cluster : undefined,
     openedAt: at,
     expiresAt: at + terms.expiresMs,
     votes: [],
@@ -161,7 +175,7 @@ function recheck(
     return giveUp(`the preconditions could not be read again: ${outcome.failure.message}`, outcome.failure);
   const plan = planOf(run, gate.plan.call, outcome.value, program);
   const { rights } = outcome.value;
-  const changes = [...planDifferences(gate.plan, plan), ...(rights ? lapsedApprovals(run, gate, rights, at) : [])];
+  const changes = [...sequenceDifferences(gate, plan), ...(rights ? lapsedApprovals(run, gate, rights, at) : [])];
   const differences = [...changes, ...outdatedApprovals(run, gate, at)];
   if (differences.length > 0) {
     return followedBy(run, [voided(...differences)], (state) =>

@@ -8,6 +8,8 @@ import { lapsedApprovals, outdatedApprovals } from "./decide-vote.ts";
 import { emit, followedBy, nothing, personOf, withAccounts, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import { checkAgain, CONFIRMED, CONTINUE } from "./guard.ts";
+import { offerHostCalls, withCallsMade } from "./host-task.ts";
+import { hostWorkAt } from "./host-work.ts";
 import { stepProgram, type Program } from "./program.ts";
 import type { Gate, Guard, OpenRun, Values } from "./run.ts";
 import { taskGate } from "./task-gate.ts";
@@ -39,6 +41,11 @@ function whyVoid({ outcome, rights, at }: Reading, run: OpenRun, gate: Gate, gua
 }
 
 function guardEvents(command: Reading, run: OpenRun, before: Guard, program: Program): readonly RunEvent[] {
+  const isAllowed = objectionIn(command.outcome, before) === "";
+  return (isAllowed && hostCallEvents(command, run, before, program)) || taskEvents(command, run, before, program);
+}
+
+function taskEvents(command: Reading, run: OpenRun, before: Guard, program: Program): readonly RunEvent[] {
   const { step, at, outcome, team } = command;
   const objection = objectionIn(outcome, before);
   const check = checkIn(outcome, before);
@@ -58,7 +65,19 @@ function guardEvents(command: Reading, run: OpenRun, before: Guard, program: Pro
   );
   if (!begun.ok) return fail(run, { step, failure: begun.failure, at, program });
   const withdrawal = guard.state === "withdrawn" && { text: prohibition, annotations: undefined, commands: [] };
-  return [{ ...begun.value, guard, ...withdrawal }];
+  return [{ ...withCallsMade(begun.value, hostWorkAt(run, step)), guard, ...withdrawal }];
+}
+
+/** Undefined if the task is for a person. Otherwise the gate of its calls takes the place of every confirmation. */
+function hostCallEvents({ step, at }: Reading, run: OpenRun, guard: Guard, program: Program) {
+  const declared = stepOf(run, step);
+  if (run.site?.calls === undefined || !("manual" in declared)) return undefined;
+  const offered = attemptEvaluation(() => {
+    const scope = valuesAt(run, step, at);
+    const instruction = instructionOf(declared, { path: step, compiled: stepProgram(program, step), scope, at });
+    return offerHostCalls(run, { instruction, guard, scope, program });
+  });
+  return offered.ok ? offered.value : undefined;
 }
 
 function confirmation({ step, at }: Reading, run: OpenRun, guard: Guard, check: string): RunEvent {

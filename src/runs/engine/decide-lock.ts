@@ -3,6 +3,8 @@ import type { Command } from "./commands.ts";
 import { followedBy, emit, lacksRole, nothing, personOf, refusal, refuse, type Decision } from "./decision.ts";
 import type { RunEvent } from "./events.ts";
 import { guardOf } from "./guard.ts";
+import { backToPerson } from "./host-task.ts";
+import { openHostWork } from "./host-work.ts";
 import type { Program } from "./program.ts";
 import type { OpenRun } from "./run.ts";
 
@@ -18,6 +20,9 @@ export function recordLock(command: Command<"record-lock">, run: OpenRun): Decis
       { type: "PlanRequested", at, step, call: phase.call },
     );
   }
+  const work = openHostWork(run, step);
+  // A task needs no lock, so its calls must not keep it waiting for one.
+  if (work !== undefined) return emit(...backToPerson(work, refusal(`run ${holder.runId} has the cluster's lock`), at));
   if (phase.heldBy?.runId === holder.runId && phase.heldBy.since === holder.since) return nothing;
   return emit({ type: "LockAwaited", at, step, heldBy: holder });
 }

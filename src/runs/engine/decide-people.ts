@@ -13,6 +13,8 @@ import type { RunEvent } from "./events.ts";
 import { withSummary } from "./failure-summary.ts";
 import { openFallback } from "./fallback.ts";
 import { isWithdrawn, requiredPhrase } from "./guard.ts";
+import { describeUnfinished } from "./host-task.ts";
+import { hostWorkAt, mayRetryCalls } from "./host-work.ts";
 import type { Program } from "./program.ts";
 import type { Cancelling, ManualPhase, OpenRun, Phase, Values } from "./run.ts";
 import { isWatchedFix } from "./stall.ts";
@@ -95,7 +97,7 @@ export function retry(command: Command<"retry">, run: OpenRun, program: Program)
   if (run.phase.name === "unknown" && run.phase.step === command.step)
     return retryUnknown(command, run, { call: run.phase.plan.call, program });
   const record = run.steps.find(({ id }) => id === command.step);
-  if (record === undefined || !isAt(run.phase, command.step, ["stuck"]))
+  if (record === undefined || !isAt(run.phase, command.step, [mayRetryCalls(run) ? "manual" : "stuck"]))
     return refuse("not-now", "this step is not waiting for a retry");
   return emit(...startStep(run, record, command.at, program));
 }
@@ -147,13 +149,14 @@ export function abort(command: Command<"abort">, run: OpenRun, program: Program)
   return emit(...followedBy(run, begun, (state) => advance(state, at, program)));
 }
 
-function cancellingOf({ by, reason, at }: Command<"abort">, { phase, runbook }: OpenRun): Omit<Cancelling, "since"> {
+function cancellingOf({ by, reason, at }: Command<"abort">, run: OpenRun): Omit<Cancelling, "since"> {
+  const { phase, runbook } = run;
   const timeoutMs = Math.min(CANCEL_WITHIN_MS, runbook.onCancel?.timeout ?? CANCEL_WITHIN_MS);
   const underWay = phase.name === "attempted" || phase.name === "probing" ? phase.step : undefined;
   const caution =
     phase.name === "unknown"
       ? `Whether ${phase.plan.call.name} took effect was never found out: ${phase.evidence}.`
-      : undefined;
+      : describeUnfinished(underWay === undefined && "step" in phase ? hostWorkAt(run, phase.step) : undefined);
   return { by: personOf(by), reason, deadline: at + timeoutMs, underWay, caution };
 }
 

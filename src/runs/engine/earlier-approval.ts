@@ -1,4 +1,6 @@
 import { canonicalJson } from "../../lib/json.ts";
+import { hostCallOf } from "../../vocabulary/host-calls.ts";
+import { hasPointOfNoReturn } from "./host-sequence.ts";
 import type { Guard, OpenRun } from "./run.ts";
 
 type Remedy = Guard["remedy"];
@@ -9,10 +11,12 @@ type Remedy = Guard["remedy"];
  */
 export function afterEarlierApproval(remedy: Remedy, { gates }: OpenRun): Remedy | undefined {
   const { follows, irreversible: _irreversible, typed: _typed, ...instruction } = remedy;
-  const latest = gates.findLast(({ gate }) => gate.requestedBy !== undefined);
+  const latest = gates.findLast(({ gate }) => gate.requestedBy !== undefined || hasPointOfNoReturn(gate.plan));
   if (follows === undefined || (latest?.outcome !== "agreed" && latest?.outcome !== "broken")) return remedy;
-  const { name, with: approved } = latest.gate.plan.call;
-  const areSameNodes = ["[]", canonicalJson([...remedy.nodes])].includes(canonicalJson(approved["nodes"] ?? null));
+  const { call } = latest.gate.plan;
+  const task = hostCallOf(call)?.remedy;
+  const [name, nodes] = task === undefined ? [call.name, call.with["nodes"]] : [`task.${task.kind}`, task.nodes];
+  const areSameNodes = ["[]", canonicalJson([...remedy.nodes])].includes(canonicalJson(nodes ?? null));
   if (name !== `task.${follows}` || !areSameNodes) return remedy;
   // The diagnosis never objects to a `discard`.
   return remedy.kind === "discard" ? undefined : instruction;

@@ -4,6 +4,7 @@ import type { Person } from "../../people/access/person.ts";
 import { peopleToRecheck } from "./decide-vote.ts";
 import { openFallback } from "./fallback.ts";
 import { guardCall } from "./guard.ts";
+import { openHostWork } from "./host-work.ts";
 import type { Attempt, OpenRun, Plan, ResolvedCall, StopWatch } from "./run.ts";
 import { watchedStops } from "./stops.ts";
 import { nextExpiry } from "./vote-expiry.ts";
@@ -137,7 +138,10 @@ function stepEffects(run: OpenRun): readonly Effect[] {
           ...(phase.cause === "verify" && { isAnswered: true }),
         },
       ];
-    case "gate":
+    case "gate": {
+      const watch = openHostWork(run, phase.step)?.task.watch;
+      return watch === undefined ? fallbackEffects(run) : [{ ...common, type: "poll", ...watch }];
+    }
     case "stuck":
       return fallbackEffects(run);
     case "held":

@@ -16,6 +16,7 @@ import type {
   Gate,
   GoalReading,
   Guard,
+  HostWork,
   LockHolder,
   ManualWatch,
   Origin,
@@ -175,6 +176,8 @@ export type RunEvent = { readonly at: Timestamp } & Annotated &
         readonly queued?: OutboxChange["queued"];
         readonly delivery?: OutboxChange["delivery"];
         readonly ending?: RunEnding;
+        /** What has changed about the calls of the current task. */
+        readonly hostWork?: Partial<HostWork>;
       }
     | { readonly type: "EvidenceAttached"; readonly evidence: Evidence }
     | { readonly type: "Assigned"; readonly to: Person; readonly by: Person }

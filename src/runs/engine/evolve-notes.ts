@@ -14,7 +14,7 @@ function noted(run: OpenRun, note: Note): OpenRun {
 
 export function said(run: OpenRun, event: Extract<RunEvent, { type: "Said" }>): OpenRun {
   const { type: _type, annotations: _annotations, votesExpired, restored, backTo, ...rest } = event;
-  const { queued, delivery, ending, ...note } = rest;
+  const { queued, delivery, ending, hostWork: _work, ...note } = rest;
   return {
     ...noted(
       votesExpired ? afterVotesExpired(run, note.at) : run,

@@ -12,6 +12,7 @@ import { assigned, lockLost, reopened, said } from "./evolve-notes.ts";
 import { withFallback } from "./fallback.ts";
 import { countingVotes } from "./gate-terms.ts";
 import { withGuardedTitle } from "./guard.ts";
+import { withHostWork } from "./host-work.ts";
 import { withMaintenance } from "./maintenance.ts";
 import { planHash } from "./plan.ts";
 import { undoneAttempts } from "./rewind.ts";
@@ -67,7 +68,11 @@ function ownRecord<T>(record: Readonly<Record<string, T>>, own: OwnedObjects): R
 function apply(run: Run, event: RunEvent, own: OwnedObjects): Run {
   if (event.type === "RunStarted") return run.status === "none" ? begin(event) : run;
   if (run.status !== "open") return run;
-  return applyToOpen(withFallback(withStops(withMaintenance(run, event), event), event), event, own);
+  return applyToOpen(
+    withFallback(withStops(withMaintenance(withHostWork(run, event), event), event), event),
+    event,
+    own,
+  );
 }
 
 function begin(event: RunStartedEvent): OpenRun {

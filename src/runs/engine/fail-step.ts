@@ -4,6 +4,8 @@ import type { Annotated } from "../../runbook/annotations.ts";
 import { stepOf } from "./blocks.ts";
 import type { RunEvent } from "./events.ts";
 import { summarizeFailure, withSummary } from "./failure-summary.ts";
+import { backToPerson } from "./host-task.ts";
+import { openHostWork } from "./host-work.ts";
 import type { Program } from "./program.ts";
 import type { OpenRun } from "./run.ts";
 
@@ -15,6 +17,8 @@ export type StepFailure = Annotated & {
 };
 
 export function failOnce(run: OpenRun, { step, failure, annotations, at }: StepFailure): readonly RunEvent[] {
+  const work = openHostWork(run, step);
+  if (work !== undefined && run.cancelling === undefined && !run.dryRun) return backToPerson(work, failure, at);
   // A call that is left to a person has not failed yet, so the run waits for it.
   const onFailure = annotations?.byHand ? "ask" : stepOf(run, step).onFailure;
   const summary = summarizeFailure(failure);

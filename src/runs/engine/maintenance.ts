@@ -4,6 +4,7 @@ import { PLANNED_PROCEDURES, type Procedure } from "../../vocabulary/procedure.t
 import { RECOVERY_RUNBOOKS } from "../../vocabulary/recovery-runbook.ts";
 import { chargeDeclarationOf } from "../../runbook/in-charge.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
+import { hostCallOf } from "../../vocabulary/host-calls.ts";
 import { enclosingInclude, runbookAt } from "./blocks.ts";
 import type { RunEvent } from "./events.ts";
 import type { FinishedRun, OpenRun } from "./run.ts";
@@ -35,8 +36,13 @@ export function withMaintenance(run: OpenRun, event: RunEvent): OpenRun {
 
 function leavesPlan(run: OpenRun, event: RunEvent): boolean {
   if (event.type === "ManualBegun") return event.guard?.state === "shown" && event.guard.remedy.outage;
+  if (event.type === "StepAttempted") return isOutageCall(event);
   const step = event.type === "IncludeBegun" ? stepAtPath(run, event.step) : undefined;
   return step !== undefined && "include" in step && RECOVERY_RUNBOOKS.has(step.include);
+}
+
+function isOutageCall({ plan }: Extract<RunEvent, { type: "StepAttempted" }>): boolean {
+  return hostCallOf(plan.call)?.remedy?.outage === true;
 }
 
 /** Without `takesDown`, the work brings a node back. */
@@ -45,7 +51,7 @@ type Work = { readonly step: string; readonly nodes: readonly string[]; readonly
 const TAKES_DOWN: ReadonlySet<Instruction["kind"]> = new Set(["restart", "stop", "wipe"]);
 
 function workIn(run: OpenRun, event: RunEvent): Work | undefined {
-  if (event.type === "StepAttempted") {
+  if (event.type === "StepAttempted" && !isOutageCall(event)) {
     const { node } = event.plan.call.with;
     const takesDown = event.plan.danger !== "reversible";
     return typeof node === "string" && node !== "" ? { step: event.step, nodes: [node], takesDown } : undefined;

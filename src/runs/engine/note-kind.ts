@@ -6,6 +6,7 @@ export type NoteKind =
   | "token-revoked"
   | "token-unverified"
   | "no-effect"
+  | "host-call"
   | "unusable"
   | "notification"
   | "notification-failed"

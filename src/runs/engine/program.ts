@@ -1,6 +1,7 @@
 import type { Danger } from "../../vocabulary/danger.ts";
 import type { Json } from "../../lib/json.ts";
 import type { Annotated, Annotations } from "../../runbook/annotations.ts";
+import type { SplitCommands } from "../../runbook/host-operations.ts";
 import type { RenderedRemedy } from "../../runbook/remedy.ts";
 import { definitionPath } from "../../runbook/steps.ts";
 import type { Asides } from "./briefing.ts";
@@ -34,6 +35,8 @@ export type StepProgram = {
   /** `otherwise.say` of a check, the text of `ask`, `manual` and `say`. */
   readonly text: Evaluate<string>;
   readonly commands: Evaluate<readonly string[]>;
+  /** A task's commands, and those that it announces, as operations on the nodes' hosts. */
+  readonly operations?: Evaluate<SplitCommands & { readonly upcoming: SplitCommands["operations"] }>;
   /** Describes the result: the `shows` of a check or an action, or the `progress` of a wait or a watch. */
   readonly shows: Evaluate<string> | undefined;
   /** Replaces `shows` when a check's expectation does not hold. */

@@ -10,6 +10,7 @@ import type { RenderedRemedy } from "../../runbook/remedy.ts";
 import type { Runbook, StepKind } from "../../runbook/schema.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import type { WithBriefings } from "./briefing.ts";
+import type { ApprovedSequence, HostWorkOf } from "./host-state.ts";
 import type { NoteKind } from "./note-kind.ts";
 import type { WithOutbox } from "./outbox.ts";
 
@@ -124,6 +125,8 @@ export type Fallback = {
   /** Undefined until the preconditions have been read again. */
   readonly instruction?: FallbackInstruction;
 };
+
+export type HostWork = HostWorkOf<Guard, Pick<ManualPhase, "text" | "commands" | "watch" | "annotations">>;
 
 /** Why a person's fix seems to have had no effect. */
 export type Stall = "reported" | "reverted" | "unchanged" | "overdue";
@@ -346,6 +349,8 @@ type RunBase = WithBriefings & {
   readonly fallback?: Fallback | undefined;
   /** Read it with `maintenanceOfRun`. */
   readonly maintenance?: PlannedDowntime | undefined;
+  readonly hostWork?: HostWork | undefined;
+  readonly sequence?: ApprovedSequence | undefined;
   /** Whether the run holds the cluster's lock. */
   readonly locked: boolean;
   readonly needsLock?: true;

@@ -6,6 +6,7 @@ import { shellWord } from "../../lib/shell-word.ts";
 import type { AnswerSpec } from "../../runbook/input-schema.ts";
 import { failureChoices } from "./fallback.ts";
 import { guardOf, requiredPhrase } from "./guard.ts";
+import { mayRetryCalls } from "./host-work.ts";
 import { promptId } from "./prompt.ts";
 import { withPlainId } from "./rounds.ts";
 import type {
@@ -175,6 +176,7 @@ function describePhase(run: OpenRun): PhaseView {
     case "manual":
       return waiting("waiting for a manual step", run.assignee.name, [
         ...(phase.watch === undefined ? (["confirm-manual"] as const) : []),
+        ...(mayRetryCalls(run) ? (["retry"] as const) : []),
         "skip",
         ...(currentAnswerSpec(run) === undefined ? [] : (["answer"] as const)),
       ]);

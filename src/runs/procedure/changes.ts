@@ -1,4 +1,7 @@
-import type { Step } from "../../runbook/schema.ts";
+import { mentionedOperations } from "../../runbook/host-operations.ts";
+import { mayBeIrreversible } from "../../runbook/remedy.ts";
+import type { ManualStep, Step } from "../../runbook/schema.ts";
+import { dangerOfCalls, toHostCalls, type HostCallNames, type HostOperation } from "../../vocabulary/host-calls.ts";
 import type { Summaries } from "../engine/flow-text.ts";
 import { gateTerms, type GateTerms } from "../engine/gate-terms.ts";
 
@@ -14,8 +17,11 @@ type Marked = { readonly step: Step; readonly isRecovery: boolean };
 
 type Call = { readonly action: string; readonly terms: GateTerms; readonly isRecovery: boolean };
 
-export function describeChanges(steps: readonly Marked[], summaries: Summaries): Changes {
-  const calls = callsIn(steps, summaries);
+/** `hostCalls` are those of the cluster that the reader has in mind. */
+type Sources = Pick<Summaries, "actions"> & { readonly hostCalls?: HostCallNames | undefined };
+
+export function describeChanges(steps: readonly Marked[], sources: Sources): Changes {
+  const calls = callsIn(steps, sources);
   const own = calls.filter(({ isRecovery }) => !isRecovery).toSorted((left, right) => rank(left) - rank(right));
   const gates = [...Map.groupBy(own, ({ terms }) => describeApproval(terms))].map(([approval, same]) => ({
     approval,
@@ -24,8 +30,10 @@ export function describeChanges(steps: readonly Marked[], summaries: Summaries):
   return { gates, inRecovery: actionsOf(calls).filter((action) => !actionsOf(own).includes(action)) };
 }
 
-function callsIn(steps: readonly Marked[], { actions }: Summaries): readonly Call[] {
-  return steps.flatMap(({ step, isRecovery }) => {
+function callsIn(steps: readonly Marked[], sources: Sources): readonly Call[] {
+  const { actions } = sources;
+  return steps.flatMap(({ step, isRecovery }): Call | readonly Call[] => {
+    if ("manual" in step) return hostCallsIn(step, sources).map((call) => ({ ...call, isRecovery }));
     const declared = "do" in step ? actions.get(step.do) : undefined;
     if (declared === undefined || declared.isNotification || !("do" in step)) return [];
     return {
@@ -35,6 +43,32 @@ function callsIn(steps: readonly Marked[], { actions }: Summaries): readonly Cal
     };
   });
 }
+
+/** Empty unless the cluster has a call for each operation of the task. */
+export function hostCallsIn(
+  step: ManualStep,
+  { actions, hostCalls = {} }: Sources,
+): readonly Omit<Call, "isRecovery">[] {
+  const operations = mentionedOperations(step).filter((operation) => operation !== "verify");
+  const calls = toHostCalls(
+    operations.map((operation) => ({ operation, node: "", version: "" })),
+    hostCalls,
+  )?.filter(({ operation }) => operation !== "verify");
+  const isIrreversible = step.remedy !== undefined && mayBeIrreversible(step.remedy);
+  const terms = gateTerms(dangerOfCalls(calls ?? [], (name) => actions.get(name)?.danger, isIrreversible));
+  return (calls ?? []).map(({ operation, call }) => ({
+    action: `${HOST_ACTIONS[operation]}, with \`${call}\`.`,
+    terms,
+  }));
+}
+
+const HOST_ACTIONS: Readonly<Record<HostOperation, string>> = {
+  stop: "Stop a node",
+  start: "Start a node",
+  restart: "Restart a node",
+  install: "Install a version on a node",
+  verify: "Check that a version can be installed",
+};
 
 function actionsOf(calls: readonly Call[]): readonly string[] {
   return [...new Set(calls.map(({ action }) => action))];
@@ -53,8 +87,8 @@ function describeApproval({ approvals, role, groups, notTheStarter, typedPhrase 
 }
 
 /** "1 approval", "1 to 2 approvals" or "2 approvals from security"; empty if none of the steps is a call. */
-export function approvalsFor(steps: readonly Marked[], summaries: Summaries): string {
-  const gates = callsIn(steps, summaries).map(({ terms }) => terms);
+export function approvalsFor(steps: readonly Marked[], sources: Sources): string {
+  const gates = callsIn(steps, sources).map(({ terms }) => terms);
   const counts = gates.map(({ approvals }) => approvals);
   const [least, most] = [Math.min(...counts), Math.max(...counts)];
   if (counts.length === 0) return "";

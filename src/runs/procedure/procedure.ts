@@ -10,7 +10,7 @@ import { calledBy } from "../../runbook/scope.ts";
 import { allSteps, type RunbookWithIncludes } from "../../runbook/steps.ts";
 import { sentencesOf } from "../../runbook/text.ts";
 import type { Summaries } from "../engine/flow-text.ts";
-import { approvalsFor, describeChanges, type Changes } from "./changes.ts";
+import { approvalsFor, describeChanges, hostCallsIn, type Changes } from "./changes.ts";
 
 /** A runbook as an engineer would write it down. Its strings have the formatting of a runbook's texts. */
 export type Procedure = {
@@ -51,7 +51,7 @@ export function procedureOf(book: Book, summaries: Summaries, known: Known = {})
   return {
     steps: describeLines(book.outline.lines, context),
     onFault: [...new Set(Object.values(book.outline.recoveries))],
-    changes: describeChanges(steps, summaries),
+    changes: describeChanges(steps, { ...summaries, hostCalls: known.site?.calls }),
   };
 }
 
@@ -117,13 +117,15 @@ function linkOf(each: PathStep, context: Context): readonly string[] {
   return includedBy(each, context).some((inner) => isWork(inner.step)) ? [step.include] : [];
 }
 
-function whoDoes(work: readonly PathStep[], hasKeyHolders: boolean, { summaries }: Context): string {
+function whoDoes(work: readonly PathStep[], hasKeyHolders: boolean, { summaries, site }: Context): string {
+  const sources = { ...summaries, hostCalls: site?.calls };
+  const isCall = (step: Step): boolean => "do" in step || ("manual" in step && hostCallsIn(step, sources).length > 0);
   const approvals = approvalsFor(
     work.filter(({ isRecovery }) => !isRecovery),
-    summaries,
+    sources,
   );
   const people = [
-    ...(work.some(({ step }) => !("do" in step)) ? ["you"] : []),
+    ...(work.some(({ step }) => !isCall(step)) ? ["you"] : []),
     ...(hasKeyHolders ? ["the key holders"] : []),
   ];
   const parties = [people.join(" and "), approvals && `sealwatch after ${approvals}`];

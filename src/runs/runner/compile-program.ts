@@ -8,6 +8,7 @@ import type { Expression } from "../../runbook/expression/compile-expression.ts"
 import { evaluate, evaluateCondition, evaluateList, type ExpressionValues } from "../../runbook/expression/evaluate.ts";
 import { references } from "../../runbook/expression/syntax-tree.ts";
 import { branchesOn, explainsFailure, renderText } from "../../runbook/expression/template.ts";
+import { nodeByNode, splitCommands } from "../../runbook/host-operations.ts";
 import { renderRemedy } from "../../runbook/remedy.ts";
 import { writeCauses, writeCommands, writeText, type CompiledText } from "../../runbook/render-text.ts";
 import type { Runbook } from "../../runbook/schema.ts";
@@ -67,6 +68,7 @@ function programOf(step: CompiledStep): StepProgram {
     watch: step.kind === "manual" && step.watch !== undefined ? watchOf(step.watch) : undefined,
     list: (scope) => (step.kind === "forEach" ? evaluateList(step.list, valuesOf(scope)) : []),
     ...remedyOf(step),
+    ...operationsOf(step),
     ...repeatOf(step),
     ...(step.kind === "causes" && { causes: (scope) => writeCauses(step, valuesOf(scope)).causes }),
     ...(step.kind === "include" && { gives: (scope) => givenValues(step.gives ?? {}, valuesOf(scope)) }),
@@ -168,6 +170,16 @@ function readBy({ text }: Expression, result: Values): Values {
 function remedyOf(step: CompiledStep): Pick<StepProgram, "remedy"> {
   const remedy = step.kind === "manual" ? step.remedy : undefined;
   return remedy === undefined ? {} : { remedy: (scope) => renderRemedy(remedy, valuesOf(scope)) };
+}
+
+function operationsOf(step: CompiledStep): Pick<StepProgram, "operations"> {
+  if (step.kind !== "manual") return {};
+  return {
+    operations: (scope) => ({
+      ...splitCommands(step.commands, valuesOf(scope)),
+      upcoming: nodeByNode(splitCommands(step.upcoming, valuesOf(scope)).operations),
+    }),
+  };
 }
 
 function repeatOf(step: CompiledStep): Partial<StepProgram> {

@@ -148,7 +148,7 @@ async function readPreconditions({ call, people }: Extract<Effect, { type: "prec
   const action = actionNamed(deps, call.name);
   const identity = await deps.context.cluster.identity({ signal: deps.context.signal });
   const facts = await Promise.all([
-    action.preconditions(deps.context, call.with),
+    action.preconditions({ ...deps.context, run: deps.run.id }, call.with),
     readReplicationPreconditions(deps.context, action.grants),
   ]);
   const withoutProof = action.withoutProof?.(deps.context, call.with);

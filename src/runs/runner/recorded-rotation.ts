@@ -1,4 +1,5 @@
 import type { RecordedRun } from "../../diagnosis/advice/recorded-run.ts";
+import { hostCallOf } from "../../vocabulary/host-calls.ts";
 import type { RunEvent } from "../engine/events.ts";
 
 type Event<T extends RunEvent["type"]> = Extract<RunEvent, { type: T }>;
@@ -28,17 +29,18 @@ export function recordedRotationOf(events: readonly RunEvent[]): Pick<RecordedRu
   return {
     cutRotationAt: cut?.at,
     keyringLoads: events.flatMap((event, index) => {
-      if (event.type !== "ManualBegun" && event.type !== "WaitBegun") return [];
+      if (event.type !== "ManualBegun" && event.type !== "WaitBegun" && event.type !== "StepAttempted") return [];
       const end = events.find((later, at) => at > index && later.type === "StepSucceeded" && later.step === event.step);
       if (end?.type !== "StepSucceeded") return [];
-      const nodes = event.type === "ManualBegun" ? restartedBy(event) : reportedTo(event, end, replacedTerm);
+      const nodes = event.type === "WaitBegun" ? reportedTo(event, end, replacedTerm) : restartedBy(event);
       return nodes.map((node) => ({ node, at: event.at }));
     }),
   };
 }
 
-function restartedBy({ guard }: Event<"ManualBegun">): readonly string[] {
-  return guard?.remedy.kind === "restart" ? guard.remedy.nodes : [];
+function restartedBy(event: Event<"ManualBegun" | "StepAttempted">): readonly string[] {
+  const { remedy } = (event.type === "ManualBegun" ? event.guard : hostCallOf(event.plan.call)) ?? {};
+  return remedy?.kind === "restart" ? remedy.nodes : [];
 }
 
 /** The node that has reported a newer key to this step. */

@@ -1,5 +1,6 @@
 import type { RecordedRun, Sighting } from "../../diagnosis/advice/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
+import { hostCallOf } from "../../vocabulary/host-calls.ts";
 import { ALL_PROBLEMS, STALE_NODES_CHECK } from "../../vocabulary/manual-remedy.ts";
 import { SEALING_ACTIONS } from "../../vocabulary/procedure.ts";
 import type { RunEvent } from "../engine/events.ts";
@@ -64,7 +65,9 @@ function nodesShownStopped(step: DoneStep): readonly string[] | undefined {
 }
 
 function isEmergencyStop({ begun }: DoneStep): boolean {
-  return begun.type === "ManualBegun" && begun.guard?.remedy.despite?.includes(ALL_PROBLEMS) === true;
+  const task =
+    begun.type === "StepAttempted" ? hostCallOf(begun.plan.call) : "guard" in begun ? begun.guard : undefined;
+  return begun.type !== "CheckRequested" && task?.remedy?.despite?.includes(ALL_PROBLEMS) === true;
 }
 
 /** A run that finds the cluster closed and begins to watch it takes over a seal that was made without sealwatch. */

@@ -63,12 +63,12 @@ function addsText(run: AnyRun, { status, text = "" }: StepRecord): boolean {
 }
 
 /**
- * Notes about a call's token, a repeated call and recorded log lines appear only under Details. The first screen quotes
+ * Notes about a call's token, a repeated call, a task's calls and recorded log lines appear only under Details. The first screen quotes
  * the current log lines instead, and has a banner while the run is unusable.
  */
 export function isDetailNote(run: AnyRun, note: Note): boolean {
   return (
-    ["token-revoked", "token-unverified", "no-effect", "notification", "log", "unusable"].includes(
+    ["token-revoked", "token-unverified", "no-effect", "notification", "log", "unusable", "host-call"].includes(
       noteKind(run, note) ?? "",
     ) || isOutdatedWarning(run, note)
   );

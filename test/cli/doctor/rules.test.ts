@@ -4,6 +4,7 @@ import { reportProblems, type Rule } from "../../../src/cli/doctor/rule.ts";
 import * as backupRules from "../../../src/cli/doctor/rules/backups.ts";
 import * as clientRules from "../../../src/cli/doctor/rules/clients.ts";
 import * as clusterRules from "../../../src/cli/doctor/rules/cluster.ts";
+import * as hostRules from "../../../src/cli/doctor/rules/hosts.ts";
 import { rules } from "../../../src/cli/doctor/rules/index.ts";
 import * as logRules from "../../../src/cli/doctor/rules/logs.ts";
 import * as metricsRules from "../../../src/cli/doctor/rules/metrics.ts";
@@ -36,8 +37,8 @@ function verdictLinesOf(name: string, examined: ClusterExam): readonly string[] 
 
 describe("rules", () => {
   it("are every rule of the folder, each with a name of its own", () => {
-    const defined = [backupRules, clientRules, clusterRules, logRules, metricsRules, tokenRules].flatMap((file) =>
-      Object.values<Rule>(file),
+    const defined = [backupRules, clientRules, clusterRules, hostRules, logRules, metricsRules, tokenRules].flatMap(
+      (file) => Object.values<Rule>(file),
     );
     expect(rules.map(({ name }) => name).sort()).toEqual([...new Set(defined.map(({ name }) => name))].sort());
   });
@@ -55,7 +56,9 @@ describe("rules", () => {
   });
 
   it.each(rules)("$name finds no fault in a healthy cluster, and says so", ({ evaluate }) => {
-    const diagnoses = evaluate(exam());
+    const healthy = exam();
+    const calls = { stop: "stop-vault", start: "start-vault", install: "install-vault", verify: "verify-vault" };
+    const diagnoses = evaluate({ ...healthy, config: { ...healthy.config, calls } });
     expect(diagnoses.length).toBeGreaterThan(0);
     expect(diagnoses.filter(({ level }) => level !== "ok")).toEqual([]);
   });

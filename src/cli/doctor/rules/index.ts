@@ -2,6 +2,7 @@ import type { Rule } from "../rule.ts";
 import { backups } from "./backups.ts";
 import { clients } from "./clients.ts";
 import { certificate, clock, identity, leader, members, problems, reachable, sealed, version } from "./cluster.ts";
+import { hostCalls } from "./hosts.ts";
 import { auditLogs, logs } from "./logs.ts";
 import { metricsAccess, telemetry } from "./metrics.ts";
 import { operator, permissions, token } from "./tokens.ts";
@@ -24,6 +25,7 @@ export const rules: readonly Rule[] = [
   token,
   permissions,
   operator,
+  hostCalls,
   metricsAccess,
   telemetry,
 ];
