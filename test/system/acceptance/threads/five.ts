@@ -99,7 +99,8 @@ export const FIVE: readonly Emergency[] = [
       unseal: async ({ unseal }, node) => await unseal(node),
     },
     fix: "swap",
-    limits: { messages: 13, words: 760, wordsBeforeFix: 300, clicks: 9, cardWords: 65 },
+    // Its card also shows the time limit of the maintenance.
+    limits: { messages: 13, words: 760, wordsBeforeFix: 300, clicks: 9, cardWords: 80 },
   },
 ];
 
