@@ -19,7 +19,7 @@ it.each([
   ["sealed-node", "hosts", 0],
   ["sealed-node", "Kubernetes", 0],
   ["no-leader", "hosts", 0],
-  ["upgrade", "hosts", 0],
+  ["upgrade", "hosts", 1],
   ["upgrade", "Kubernetes", 1],
   ["emergency-seal", "hosts", 1],
   ["rotate-keyring", "hosts", 1],
