@@ -525,6 +525,7 @@ const DEGRADE_WHEN_DENIED = [
   REPORTS_DENIAL,
   "vault.audit-writes",
   "vault.cluster-ports",
+  "vault.restarted",
   "vault.disks",
   "vault.root-generation",
 ];
