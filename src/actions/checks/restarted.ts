@@ -48,7 +48,7 @@ export const restarted = defineCheck({
     const target = context.cluster.node(node);
     // The pod is read first, so that the answer of its predecessor is not taken for a new pod's.
     const pod = await readPodUid(context, node);
-    const reading = await readNodeState(context, target);
+    const [reading, isDown] = await Promise.all([readNodeState(context, target), isStopped(context, target)]);
     const process = pod ?? (await readProcess(context, reading));
     const reachable = reading.health !== undefined;
     return {
@@ -56,7 +56,7 @@ export const restarted = defineCheck({
       process,
       restarted: reachable && (differs(process, before) ?? (wasDown || reading.state === "sealed")),
       reachable,
-      down: !reachable && (await isStopped(context, target)),
+      down: !reachable && isDown,
       version: reading.health?.version ?? "",
     };
   },
