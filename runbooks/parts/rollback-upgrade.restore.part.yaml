@@ -77,7 +77,7 @@ steps:
           typed: true
           follows: wipe
           irreversible: You rebuild ${inputs.cluster} from the snapshot. It loses all writes since the snapshot.
-        rollback: Stop every node, and put back the data that was moved aside. The snapshot is only read.
+        rollback: The data that was moved aside can be put back while no node runs. The snapshot is only read.
         manual:
           - First fetch `${inputs.snapshot}` from ${steps.?held.?place.orValue("where you keep it")}. Log in with the temporary root token, at the prompt.
           - The long command raises the raft index, so that no old disk can pass as up to date.
