@@ -66,7 +66,8 @@ describe("the commands for a server", () => {
   });
 
   it("are not written out in any shipped runbook", () => {
-    const written = /systemctl (?:start|stop|restart) |install -m 0755/u;
+    // A runbook may compare the cluster's command with the default.
+    const written = /(?<![=!]= \\")systemctl (?:start|stop|restart) |install -m 0755/u;
     expect(RUNBOOKS.filter((id) => written.test(JSON.stringify(readShipped(id).runbook.steps)))).toEqual([]);
   });
 });

@@ -25,7 +25,7 @@ export const expressions: readonly InvalidRunbook[] = [
   {
     name: "invalid-expression-result-in-when",
     findings: [
-      '14:11: when: unknown name "result"; known: attended, dry_run, inputs, key_holders, now, product, program, service, steps, today (expression-type)',
+      '14:11: when: unknown name "result"; known: attended, dry_run, host_calls, inputs, key_holders, now, product, program, service, steps, today (expression-type)',
     ],
   },
   { name: "invalid-expression-syntax", findings: ["14:29: expect: it ends too early (expression-type)"] },

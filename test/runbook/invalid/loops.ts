@@ -26,7 +26,7 @@ export const loops: readonly InvalidRunbook[] = [
   {
     name: "invalid-loop-item-after",
     findings: [
-      '15:13: say: unknown name "letter"; known: attended, dry_run, inputs, key_holders, now, product, program, service, steps, today (expression-type)',
+      '15:13: say: unknown name "letter"; known: attended, dry_run, host_calls, inputs, key_holders, now, product, program, service, steps, today (expression-type)',
     ],
   },
   {

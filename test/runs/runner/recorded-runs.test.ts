@@ -32,7 +32,7 @@ it.each([
     "a person has made instead",
     [
       { type: "StepStuck", at: 3, annotations: { fallback: true } },
-      { type: "StepSucceeded", at: 70 },
+      { type: "StepSucceeded", at: 70, result: {} },
     ],
     70,
   ],
