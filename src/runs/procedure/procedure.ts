@@ -2,6 +2,7 @@ import { appliesTo, type ClusterSetup, type SetupTrait } from "../../vocabulary/
 import { shellWord } from "../../lib/shell-word.ts";
 import { needsKeyHolders, PACKAGES, type Site } from "../../vocabulary/site.ts";
 import { marksOf, RECOVERY } from "../../runbook/assembly/marks.ts";
+import { mayBeIrreversible } from "../../runbook/remedy.ts";
 import type { Outline, OutlineLine } from "../../runbook/assembly/outline.ts";
 import type { Chain } from "../../runbook/expression/describe-expression.ts";
 import { previewTemplate } from "../../runbook/expression/preview-template.ts";
@@ -120,16 +121,21 @@ function linkOf(each: PathStep, context: Context): readonly string[] {
 function whoDoes(work: readonly PathStep[], hasKeyHolders: boolean, { summaries, site }: Context): string {
   const sources = { ...summaries, hostCalls: site?.calls };
   const isCall = (step: Step): boolean => "do" in step || ("manual" in step && hostCallsIn(step, sources).length > 0);
-  const approvals = approvalsFor(
-    work.filter(({ isRecovery }) => !isRecovery),
-    sources,
-  );
+  const own = work.filter(({ isRecovery }) => !isRecovery);
+  const approvals = approvalsFor(own, sources);
   const people = [
     ...(work.some(({ step }) => !isCall(step)) ? ["you"] : []),
+    ...(own.some(({ step }) => !isCall(step) && isPointOfNoReturn(step)) ? ["a second person"] : []),
     ...(hasKeyHolders ? ["the key holders"] : []),
   ];
-  const parties = [people.join(" and "), approvals && `sealwatch after ${approvals}`];
+  const parties = [new Intl.ListFormat("en-GB").format(people), approvals && `sealwatch after ${approvals}`];
   return parties.filter((party) => party !== "").join(", and ");
+}
+
+/** A loss that is only an expression is empty in most runs, so it does not count. */
+function isPointOfNoReturn(step: Step): boolean {
+  const remedy = "manual" in step ? step.remedy : undefined;
+  return remedy !== undefined && mayBeIrreversible(remedy) && !/^\$\{[^}]*\}$/u.test(remedy.irreversible || "");
 }
 
 /**

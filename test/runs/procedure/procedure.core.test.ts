@@ -34,6 +34,17 @@ steps:
     expect(steps.map(({ who }) => who)).toEqual(["you", "sealwatch after 1 approval", ""]);
   });
 
+  it("name the second person at a point of no return, and only there", async () => {
+    const { steps } = await pageOf(
+      own(`
+steps:
+  - { id: a, manual: Restart it., remedy: { kind: restart, node: vault-1 } }
+  - { id: b, manual: Empty it., remedy: { kind: wipe, node: vault-1 }, rollback: Put it back. }`),
+    );
+
+    expect(steps.map(({ who }) => who.includes("second person"))).toEqual([false, true]);
+  });
+
   it("are the titles and instructions of a runbook without summaries, and never an expression", async () => {
     const { steps } = await pageOf(
       own(`
