@@ -116,6 +116,11 @@ tests:
     cluster: { runs: [{ runbook: upgrade, age: 5m, outcome: open }] }
     expect: { neverReaches: [versions], outcome: stopped, says: [sealwatch abort earlier-0] }
 
+  - name: a dry run goes on beside an open upgrade
+    dryRun: true
+    cluster: { version: 2.6.2, runs: [{ runbook: upgrade, age: 5m, outcome: open }] }
+    expect: { reaches: [versions], outcome: planned }
+
   - name: no node is newer, so there is nothing to go back from
     cluster: { version: 2.6.2 }
     expect: { reaches: [versions], neverReaches: [stop_all], outcome: resolved, says: [nothing to roll back] }
