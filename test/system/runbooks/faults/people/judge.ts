@@ -34,7 +34,8 @@ export class Judge {
     this.#report = report;
     const { state } = simulation.environment.cluster;
     this.#simulation = simulation;
-    this.#before = { ...state, members: [...state.members], system: { ...state.system } };
+    const nodes = state.nodes.map((node) => ({ ...node }));
+    this.#before = { ...state, nodes, members: [...state.members], system: { ...state.system } };
     simulation.onChange = () => this.#observe();
   }
 

@@ -100,6 +100,8 @@ export class Operator {
     for (const order of hosts.ordersIn(commands)) {
       if (order.verb === "wipe") this.#lost.delete(order.node);
       if (!this.#lost.has(order.node)) await hosts.carryOut(order);
+      // A lost node that hangs can still be stopped.
+      else if (order.verb === "stop" || order.verb === "restart") await hosts.carryOut({ ...order, verb: "stop" });
       await this.#simulation.wait(order.verb === "stop" ? 2000 : 0);
     }
   }

@@ -1,3 +1,6 @@
+import { readFileSync } from "node:fs";
+import { parse } from "yaml";
+import { Call } from "../../../../../src/config/sections/calls.ts";
 import type { Change } from "../../../../../src/runbook-test/change.ts";
 import { ClusterSetting } from "../../../../../src/runbook-test/cluster-setting.ts";
 
@@ -20,11 +23,18 @@ export type BaseScenario = {
 export const [OLD, NEW] = ["2.6.2", "2.7.2"];
 const SNAPSHOT = "before.snap";
 
+const SSH_EXAMPLE = parse(
+  readFileSync(new URL("../../../../../docs/examples/hosts-ssh/sealwatch.yaml", import.meta.url), "utf8"),
+);
+export const CALLS = Call.array().parse(SSH_EXAMPLE.calls);
+export const HOST_CALLS = SSH_EXAMPLE.clusters[0].calls;
+
 /** What people enter when they start a runbook, unless `status` has filled it in. */
 export const INPUTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "sealed-node": { node: "vault-2" },
   "emergency-seal": { reason: "root token leaked" },
   upgrade: { version: NEW, stable: "1s" },
+  "rolling-restart": { stable: "1s" },
   "rollback-upgrade": { version: OLD, snapshot: SNAPSHOT, node: "vault-0" },
 };
 
@@ -36,6 +46,7 @@ export const RELATED: Readonly<Record<string, readonly string[]>> = {
   "emergency-seal": ["reopen-after-seal"],
   "reopen-after-seal": ["emergency-seal", "sealed-node"],
   upgrade: ["rollback-upgrade", "recover-cluster"],
+  "rolling-restart": ["upgrade", "recover-cluster"],
   "rollback-upgrade": ["upgrade"],
 };
 
@@ -115,4 +126,11 @@ export const SCENARIOS: readonly BaseScenario[] = [
   { name: "an upgrade", runbooks: ["upgrade"] },
   { name: "a rollback of a standby", runbooks: ["rollback-upgrade"], faults: upgraded("vault-1") },
   { name: "a rollback with a restore", runbooks: ["rollback-upgrade"], cluster: { version: NEW } },
+  {
+    name: "an upgrade with the team's calls",
+    runbooks: ["upgrade"],
+    cluster: { seal: "awskms", calls: HOST_CALLS },
+    only: /at (?:swap|stop_leader|swap_leader)$/u,
+  },
+  { name: "a rolling restart", runbooks: ["rolling-restart"], only: /^rolling-restart at /u },
 ];

@@ -4,6 +4,7 @@ import { loadWithShipped } from "../../../../../src/app/load-settings.ts";
 import { buildStatusView, type ClusterStatusView } from "../../../../../src/diagnosis/views/status-view.ts";
 import { builtinRunbooks } from "../../../../../src/runbook/catalog/layout.ts";
 import type { CatalogEntry } from "../../../../../src/runbook/catalog/load.ts";
+import { simulatedHostActions } from "../../../../../src/runbook-test/environment/host-calls.ts";
 import { TOKENS } from "../../../../../src/runbook-test/environment/in-process-transport.ts";
 import { createInstance, type Instance } from "../../../../../src/runbook-test/environment/instance.ts";
 import { settle, whileTimePasses } from "../../../../../src/runbook-test/environment/settle.ts";
@@ -19,7 +20,7 @@ import type { LoadedRun, RunResponse } from "../../../../../src/runs/runner/port
 import { siteOf } from "../../../../../src/vocabulary/site.ts";
 import { mergePolicy, type PolicyRule } from "../../../../../src/vocabulary/vault-policy.ts";
 import { Hosts, SITE } from "./hosts.ts";
-import { CLUSTER, INPUTS, type BaseScenario } from "./scenarios.ts";
+import { CALLS, CLUSTER, HOST_CALLS, INPUTS, type BaseScenario } from "./scenarios.ts";
 
 export const USERS = createUsers({});
 
@@ -27,6 +28,7 @@ export const USERS = createUsers({});
 export type Shipped = Pick<PreparedTest, "compile"> & { readonly catalog: ReadonlyMap<string, CatalogEntry> };
 
 const registry = registryFor([]);
+const actions = new Map([...registry.actions, ...simulatedHostActions(CALLS, HOST_CALLS)]);
 
 export async function loadShipped(change = (entry: CatalogEntry) => entry): Promise<Shipped> {
   const { runbooks } = await loadWithShipped({ directory: builtinRunbooks, declarations: registry });
@@ -34,7 +36,7 @@ export async function loadShipped(change = (entry: CatalogEntry) => entry): Prom
   return {
     catalog: new Map([...runbooks].map(([id, entry]) => [id, change(entry)])),
     compile: (runbook, included) =>
-      programs.getOrInsertComputed(runbook.id, () => compileProgram(runbook, included, registry, registry.actions)),
+      programs.getOrInsertComputed(runbook.id, () => compileProgram(runbook, included, registry, actions)),
   };
 }
 
@@ -53,11 +55,12 @@ export class Simulation {
   static async open({ cluster }: BaseScenario, { catalog, compile }: Shipped): Promise<Simulation> {
     const prepared = {
       ...registry,
+      actions,
       compile,
       entry: catalog.get("first-look"),
       setting: { ...CLUSTER, ...(cluster?.kubernetes === undefined && SITE), ...cluster },
       test: { changes: [] },
-      own: { calls: [], exec: [] },
+      own: { calls: CALLS, exec: [] },
       answers: [],
     } as unknown as PreparedTest;
     const environment = await createTestEnvironment(prepared, undefined);
