@@ -7,9 +7,8 @@ import { nodeNames, type PreparedTest, type Interaction } from "../../../../src/
 import type { RunEvent } from "../../../../src/runs/engine/events.ts";
 import { requiredPhrase } from "../../../../src/runs/engine/guard.ts";
 import type { OpenRun } from "../../../../src/runs/engine/run.ts";
-import type { SimulatedClusterState } from "../../../../src/sandbox/vault/state.ts";
 import type { Dice } from "../../../support/dice.ts";
-import { harmOf, PROMISES } from "./truth.ts";
+import { copyOfState, harmOf, PROMISES } from "./truth.ts";
 
 /**
  * A variation of a runbook's own test: steps to skip, and a fault to inject. The work of a skipped step is not done.
@@ -80,7 +79,7 @@ export async function runFaultScenario(prepared: PreparedTest, scenario: FaultSc
       const { state, change } = environment.cluster;
       // After a fault some of the test's work fails, such as joining a cluster that has no leader.
       Object.assign(environment.cluster, { change: async (each: Change) => await change(each).catch(() => undefined) });
-      const before: SimulatedClusterState = { ...state, members: [...state.members], system: { ...state.system } };
+      const before = copyOfState(state);
       const act = improvise(prepared, environment, scenario);
       const checkOrders = watchOrders(runbook.id, environment, (fault) => faults.add(fault));
       return {

@@ -14,6 +14,12 @@ export type End = Pick<PreparedTest, "inputs" | "setting"> & {
   readonly run: FinishedRun;
 };
 
+/** Copies the parts of the state that change in place, for `End.before`. */
+export function copyOfState(state: SimulatedClusterState): SimulatedClusterState {
+  const nodes = state.nodes.map((node) => ({ ...node }));
+  return { ...state, nodes, members: [...state.members], system: { ...state.system } };
+}
+
 export const isOpen = ({ running, sealed, initialized }: NodeState): boolean => running && initialized && !sealed;
 const isLed = ({ state }: End): boolean => state.leader !== undefined;
 const known = ({ state, setting }: End): readonly NodeState[] =>

@@ -5,7 +5,7 @@ import { isWithdrawn } from "../../../../../src/runs/engine/guard.ts";
 import type { FinishedRun, OpenRun } from "../../../../../src/runs/engine/run.ts";
 import { approvalRequestOf, currentTitle, quotedReason } from "../../../../../src/runs/screen/request.ts";
 import type { NodeState, SimulatedClusterState } from "../../../../../src/sandbox/vault/state.ts";
-import { harmOf, isOpen, PROMISES } from "../truth.ts";
+import { copyOfState, harmOf, isOpen, PROMISES } from "../truth.ts";
 import type { Order } from "./hosts.ts";
 import type { Simulation } from "./simulation.ts";
 
@@ -34,8 +34,7 @@ export class Judge {
     this.#report = report;
     const { state } = simulation.environment.cluster;
     this.#simulation = simulation;
-    const nodes = state.nodes.map((node) => ({ ...node }));
-    this.#before = { ...state, nodes, members: [...state.members], system: { ...state.system } };
+    this.#before = copyOfState(state);
     simulation.onChange = () => this.#observe();
   }
 
