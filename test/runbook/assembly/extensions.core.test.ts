@@ -82,7 +82,7 @@ describe("an extension", () => {
       const add = Object.fromEntries(points.map((point, at) => [point, [{ id: `own_${at}`, manual: "x" }]]));
       return [id, JSON.stringify({ extends: id, add })] as const;
     });
-    expect(files).toHaveLength(7);
+    expect(files).toHaveLength(8);
     expect(await findingsOf(Object.fromEntries(files))).toEqual([]);
   });
 });
