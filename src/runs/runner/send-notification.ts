@@ -19,8 +19,15 @@ export async function sendNotification(call: ResolvedCall, { actions, context, r
     await action.perform(context, call.with);
   } catch (error) {
     const { reason, message } = toFailure(error);
-    // The path of a webhook is often its secret. The advice after the semicolon is written for approved calls.
-    const [cause = message] = message.replaceAll(/(?<=https?:\/\/[^/?\s]+)[/?]\S*?(?=:? |$)/gu, "").split("; ");
+    // The advice after the semicolon is written for approved calls.
+    const [cause = message] = withoutUrlPaths(message).split("; ");
     throw new FailureError({ reason, retryable: true, message: cause });
   }
+}
+
+/** The path of a webhook is often its secret. A colon after the URL belongs to the sentence. */
+function withoutUrlPaths(text: string): string {
+  return text.replaceAll(/(?<origin>https?:\/\/[^/?\s]+)(?<path>[/?]\S*)?/gu, (_url, origin: string, path?: string) =>
+    path?.endsWith(":") ? `${origin}:` : origin,
+  );
 }
