@@ -15,7 +15,7 @@ import {
   testFilesOf,
   testFilesIn,
 } from "../runbook/catalog/layout.ts";
-import type { CatalogEntry } from "../runbook/catalog/load.ts";
+import type { CatalogEntry, CatalogSource } from "../runbook/catalog/load.ts";
 import { compileProgram } from "../runs/runner/compile-program.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
 import type { CustomCalls } from "./scripted-response.ts";
@@ -81,7 +81,7 @@ async function loadOne(
   if (!own.ok) return own.findings;
   const declarations = registryFor(own.calls);
   const { runbooks, parts, findings } = await loadWithShipped({
-    directory: await folderWith(`${id}.yaml`, await runbookFolderOf(dirname(file))),
+    ...(await foldersFor(`${id}.yaml`, await runbookFolderOf(dirname(file)))),
     includable,
     declarations,
     only: [`${id}.yaml`],
@@ -92,10 +92,11 @@ async function loadOne(
   return suiteOf(file, reading.file, { entry, own, registry: declarations });
 }
 
-/** A team may test a shipped runbook with its own calls, without a copy of that runbook. */
-async function folderWith(name: string, own: string): Promise<string> {
+/** A team may test a shipped runbook with its own calls and sections, without a copy of that runbook. */
+async function foldersFor(name: string, own: string): Promise<Pick<CatalogSource, "directory" | "added">> {
   const has = async (folder: string): Promise<boolean> => (await stat(join(folder, name)).catch(() => false)) !== false;
-  return !(await has(own)) && (await has(builtinRunbooks)) ? builtinRunbooks : own;
+  const isShipped = !(await has(own)) && (await has(builtinRunbooks));
+  return isShipped ? { directory: builtinRunbooks, added: [own] } : { directory: own };
 }
 
 const NamesConfig = z.object({ config: z.string().min(1).optional() });

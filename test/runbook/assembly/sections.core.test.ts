@@ -83,5 +83,5 @@ it("plays a team's test of a shipped runbook with the team's section", async () 
   const play = async (files) => await differences(files, test, { id: "emergency-seal" });
 
   expect(await play({ "emergency-seal.seal.part": section })).toEqual([]);
-  expect(await play({})).toEqual(["not loaded", expect.stringContaining("ENOENT")]);
+  expect(await play({})).toEqual([expect.stringContaining("was not refused")]);
 });
