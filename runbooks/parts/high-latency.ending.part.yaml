@@ -40,12 +40,11 @@ steps:
     title: Latency is not normal
     when: is_unsteady
     say:
-      - { when: was_normal, say: Latency has not stayed normal. }
-      - { elseWhen: 'steps.?still_well.?cause.orValue("") == "healthy"', say: Only the last measurement was normal. }
-      - else: Latency has not returned to normal.
+      - { when: was_normal_once, say: Only one of the last two measurements was normal. }
+      - else: Neither of the last two measurements was normal.
     offer: self
     finish: stopped
 names:
   problems: steps.look.problems
-  was_normal: has(steps.well) || steps.?stays_well.?cause.orValue("") == "healthy"
+  was_normal_once: '[steps.?stays_well.?cause, steps.?still_well.?cause].exists(each, each.orValue("") == "healthy")'
   is_unsteady: '[steps.?stays_well.?cause, steps.?still_well.?cause].exists(each, each.orValue("healthy") != "healthy")'

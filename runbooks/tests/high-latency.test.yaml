@@ -291,7 +291,7 @@ tests:
       reaches: [stays_well]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
-      says: ["has not stayed normal"]
+      says: [Neither of the last two]
 
   - name: the disks stay slow, and people skip the wait
     cluster: { faults: [{ slow: disks }] }
@@ -301,8 +301,7 @@ tests:
     expect:
       failures: [{ step: requests_before, reason: refused }, { step: well, reason: timeout }]
       outcome: stopped
-      says: [has not returned to normal]
-      saysNot: [has not stayed normal]
+      says: [Neither of the last two]
 
   - name: it heals for two looks only
     cluster: { faults: [{ slow: backend }] }
@@ -313,7 +312,7 @@ tests:
       reaches: [repair, still_well]
       failures: [{ step: requests_before, reason: refused }]
       outcome: stopped
-      says: ["Unknown cause: requests average 700 ms", "has not stayed normal"]
+      says: ["Unknown cause: requests average 700 ms", Only one of the last two]
 
   - name: the last measurement finds a slow disk
     changes: [{ when: normal, do: [{ slow: disk }] }]
