@@ -39,6 +39,7 @@ steps:
           - &every_node
             elseWhen: host_calls != "" && later.size() > 0
             say: Make your change on `${inputs.node}` and on ${later} now, because one approval restarts them all.
+          - &change_first { elseWhen: 'host_calls != ""', say: "Make your change on `${inputs.node}` first." }
           - else: Make your change on `${inputs.node}`. Then restart the server, or reboot the host.
           - &outage { when: inputs.leader, say: "Requests fail for seconds, until a standby takes over." }
           - when: inputs.shamir
@@ -80,6 +81,7 @@ steps:
         manual:
           - *once
           - *every_node
+          - *change_first
           - else: Make your change on `${inputs.node}`. Then stop the server, or reboot the host. The next step starts it.
           - *outage
           - *same_version
