@@ -21,7 +21,7 @@ export function maintenanceNotice(run: AnyRun, now: Timestamp): MaintenanceNotic
   const subject = nodes.join(", ") || "the node whose turn it is";
   return now < until
     ? {
-        before: `Maintenance: alerts about ${subject} do not page until`,
+        before: `Maintenance: planned work on ${subject} pages no one until`,
         until,
         after: "Any other failure pages as usual.",
         isExpired: false,

@@ -92,7 +92,7 @@ function primaryProblem(run: AnyRun, problems: readonly ProblemView[], quote?: L
 
 function maintenanceLine({ condition, problems: { length } }: ClusterStatusView): string | undefined {
   if (condition !== "Degraded" || length === 0) return undefined;
-  return `up, with ${length} maintenance ${length === 1 ? "warning" : "warnings"}.`;
+  return `up, with ${length} ${length === 1 ? "warning" : "warnings"}.`;
 }
 
 /** Whether the reading is old, or from before the run began or its last call or task ended. */

@@ -44,7 +44,7 @@ it("a card has one prohibition at most", () => {
 
 it("a card only counts the maintenance that its run is not about", () => {
   const backup = problemView("No backup.", { severity: "warning", runbook: "stale-backup", isMaintenance: true });
-  expect(sentences(backup)?.[0]).toBe("up, with 1 maintenance warning.");
+  expect(sentences(backup)?.[0]).toBe("up, with 1 warning.");
   expect(sentences({ ...backup, runbook: run.runbook.id })?.[0]).toBe("No backup.");
 });
 
