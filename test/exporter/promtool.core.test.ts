@@ -26,11 +26,11 @@ describeWith(["promtool"], "promtool check metrics", () => {
 
     const declared = [...fixture.collectors.flatMap(({ families }) => families), ...SCRAPE_FAMILIES];
     const missing = declared.filter(({ name }) => !page.includes(`# TYPE ${name} `));
-    // This fixture has no clients, no server process and no unsafe advice. Those families get a sample here.
+    // This fixture has no clients, no server process and no run. Those families get a sample here.
     expect(
       missing.filter(
         ({ name }) =>
-          !/^sealwatch_(?:mount|expiry|canary|audit_log|server|problem_advice|secrets|prefix)(?:_|$)/u.test(name),
+          !/^sealwatch_(?:mount|expiry|canary|audit_log|server|maintenance|secrets|prefix)(?:_|$)/u.test(name),
       ),
     ).toEqual([]);
     const rest = missing.map(({ labels, ...family }) => ({

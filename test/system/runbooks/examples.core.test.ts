@@ -5,7 +5,7 @@ import { packageRoot } from "../../../src/lib/package/files.ts";
 import { call } from "../../cli/captured-io.ts";
 
 const EXAMPLES = join(packageRoot, "docs", "examples");
-const folders = readdirSync(EXAMPLES).filter((name) => existsSync(join(EXAMPLES, name, "sealwatch.yaml")));
+const folders = readdirSync(EXAMPLES).filter((name) => existsSync(join(EXAMPLES, name, "runbooks")));
 
 describe.each(folders)("the example %s", (name) => {
   const given = [join(EXAMPLES, name, "runbooks"), "--config", join(EXAMPLES, name, "sealwatch.yaml")];

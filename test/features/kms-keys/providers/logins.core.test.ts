@@ -21,7 +21,7 @@ const PROGRAM = `
     if (host !== "127.0.0.1") throw new Error("a test tried to reach " + host);
     return connect.apply(this, all);
   };
-  const { createKeyServices } = await import("./src/app/kms-keys.ts");
+  const { createKeyServices } = await import("./src/features/kms-keys/open-keys.ts");
   const { Cluster } = await import("./src/config/sections/cluster.ts");
   const cluster = Cluster.parse(JSON.parse(process.env.CLUSTER));
   for (const { says } of await createKeyServices({ clusters: [cluster] }, process).request(cluster.name, new AbortController())) console.log(says);

@@ -21,12 +21,14 @@ it.each(SCENARIOS.map(({ name }, index) => [name, index] as const))(
   "every screen stays true in %s, in a sample of what people may do",
   async (name, index) => {
     const dice = createDice(SEED * 1000 + index);
+    // After some faults the runbook refuses to begin, and asks nothing.
     const played = await search(name, shipped, {
       faults: [dice.pick(FAULTS)],
-      choose: (plays) => [dice.pick(plays)],
+      choose: (plays) => (plays.length === 0 ? [] : [dice.pick(plays)]),
     });
 
-    expect(played).toEqual({ plays: 2, faults: [] });
+    expect(played.faults).toEqual([]);
+    expect(played.plays).toBeGreaterThan(0);
   },
 );
 
