@@ -105,11 +105,12 @@ steps:
           check: vault.restarted
           with: *compared
           every: 1s
-          until: result.down || result.restarted
+          # A server seals itself while it shuts down, so a sealed node may not have restarted.
+          until: result.down
           progress: [{ when: result.reachable, say: It is still running. }, { else: It does not answer. }]
   - id: start_node
     title: Start `${inputs.node}`
-    when: has(steps.stop_node) && !steps.stop_node.restarted
+    needs: stop_node
     remedy: *restart
     manual:
       - only: kubernetes
@@ -190,4 +191,4 @@ names:
   # Patching a host may have replaced the package's binary.
   checks_binary: '!steps.platform.configured && inputs.version != "" && has_default_stop && !only_restarts'
   version_pattern: '"v" + inputs.version + "[ ,]"'
-  has_restarted: has(steps.restart_node) || has(steps.start_node) || has(steps.started) || steps.?stop_node.?restarted.orValue(false)
+  has_restarted: has(steps.restart_node) || has(steps.start_node) || has(steps.started)

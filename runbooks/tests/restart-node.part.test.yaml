@@ -68,6 +68,15 @@ tests:
       outcome: resolved
       commands: ["vault version | grep 'v1.21.2[ ,]' && systemctl stop vault", systemctl start vault]
 
+  - name: it is started again although it was seen sealed while it shut down
+    inputs: *hidden
+    cluster: *vault
+    changes:
+      - { when: stop_node, after: 2s, do: [{ seal: vault-1 }] }
+      - *seen_down
+      - *seen_up
+    expect: { reaches: [start_node, proof], outcome: resolved }
+
   - name: a restart of it that nobody saw does not count
     inputs: *hidden
     cluster: *vault
