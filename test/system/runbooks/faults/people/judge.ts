@@ -184,8 +184,8 @@ function contradictions(instructions: readonly Instruction[], { prohibitions }: 
   );
   const forbidden = instructions.flatMap(({ screen, orders }) =>
     orders
-      // A node with old data may start empty.
-      .filter(({ node }) => !orders.some((order) => order.verb === "wipe" && order.node === node))
+      // A node with old data may start empty, and one with an old version may start after an installation.
+      .filter(({ node }) => !orders.some((order) => ["wipe", "install"].includes(order.verb) && order.node === node))
       .filter(({ verb, node }) =>
         prohibitions.some(({ acts }) => acts.includes(`${verb} ${node}`) || acts.includes(`${verb} any node`)),
       )
