@@ -82,7 +82,7 @@ describe("sealwatch demo --tour", () => {
     const { io, err } = captureIo();
     const never = async () => await Promise.withResolvers<void>().promise;
     const stuck = {
-      app: {},
+      pageUrl: "http://127.0.0.1:1/",
       slack: {},
       cluster: { nodes: [] },
       [Symbol.asyncDispose]: never,
