@@ -110,7 +110,8 @@ export class Judge {
     if (truth.join() !== this.#history.at(-1)?.nodes.join()) this.#history.push({ since: now, nodes: truth });
     const newest = open.findLast(({ runbook: { id } }) => id === "emergency-seal" || id === "reopen-after-seal");
     const count = nodes.filter(isOpen).length;
-    if (newest?.runbook.id === "emergency-seal" && count < this.#open) this.#seal = "closed";
+    const sealing = this.#seal === "none" ? open : [newest];
+    if (sealing.some((run) => run?.runbook.id === "emergency-seal") && count < this.#open) this.#seal = "closed";
     if (newest?.runbook.id === "reopen-after-seal" && this.#seal === "closed") this.#seal = "reopening";
     this.#open = count;
     for (const { run } of runs.values()) {

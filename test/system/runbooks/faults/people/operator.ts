@@ -3,6 +3,7 @@ import { requiredPhrase } from "../../../../../src/runs/engine/guard.ts";
 import { stepTarget } from "../../../../../src/runs/engine/prompt.ts";
 import type { OpenRun } from "../../../../../src/runs/engine/run.ts";
 import { viewRun } from "../../../../../src/runs/engine/view.ts";
+import { currentTitle } from "../../../../../src/runs/screen/request.ts";
 import type { LoadedRun } from "../../../../../src/runs/runner/ports.ts";
 import type { RunRenderOptions } from "../../../../../src/slack/publish/render-run.ts";
 import { nameOf, stepIdOf } from "./judge.ts";
@@ -54,6 +55,10 @@ export class Operator {
     if (phase.name === "unknown") await this.send(run, { type: "mark-done" });
     if (phase.name !== "manual") return;
     await this.#runCommands(phase.commands);
+    // On Kubernetes no command starts a node. People fix what keeps its pod from running.
+    if (stepIdOf(run) === "start_node" && this.#scenario.cluster?.kubernetes !== undefined)
+      for (const node of currentTitle(run).match(/vault-\d/gu) ?? [])
+        await this.#simulation.hosts.carryOut({ verb: "start", node, value: "" });
     // No node is gone for good, or the investigation of an emergency seal is over.
     if ((stepIdOf(run) === "gone" && this.#lost.size === 0) || stepIdOf(run) === "guard")
       await this.send(run, { type: "skip" });
