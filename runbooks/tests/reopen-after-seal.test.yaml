@@ -8,6 +8,20 @@ cluster:
   leases: [database/creds/readonly/a, database/creds/readonly/b]
   lists: [{ name: leaked-ci, tokens: 2, unresolved: 1 }]
 tests:
+  - name: a stopped node is brought back before a frozen one, whose restart the diagnosis would forbid
+    cluster: { seal: awskms, faults: [{ seal: vault-0 }, { freeze: vault-1 }, { stop: vault-2 }] }
+    changes: [{ when: "first[0].start", after: 4s, do: [{ stop: vault-0 }, { start: vault-0 }] }]
+    people:
+      - { at: findings, confirm: true }
+      - { at: storage, answer: "no" }
+      - { at: cut_off, confirm: true }
+      - { at: "first[1].start", abort: enough for today }
+    expect:
+      outcome: aborted
+      failures: [{ step: "first[1].seal", reason: unreachable }]
+      says: [vault-2 is unreachable]
+      saysNot: [Do not restart vault-1]
+
   - name: a majority is unsealed by the holders, what was misused is revoked, the key is rotated, and then the rest is opened
     changes:
       - { when: "first[0].shares", after: 1m, do: [{ share: vault-0 }] }

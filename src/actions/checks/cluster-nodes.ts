@@ -43,7 +43,9 @@ export const clusterNodes = defineCheck({
     sealed_nodes: Names.describe("The names of the nodes that `sealed` counts."),
     uninitialized_nodes: Names.describe("The names of the nodes that `uninitialized` counts."),
     removed_nodes: Names.describe("The names of the nodes that `removed` counts."),
-    unreachable_nodes: Names.describe("The names of the nodes that `unreachable` counts."),
+    unreachable_nodes: Names.describe(
+      "The names of the nodes that `unreachable` counts; those that time out come last.",
+    ),
     unknown_nodes: Names.describe("The names of the nodes that `unknown` counts. They are neither alive nor dead."),
     quorum: z.int().describe("How many voters it takes to have a leader: 2 of 3, 3 of 5. Without raft: 1."),
     margin: z.int().describe("How many more healthy voters may be lost; negative without a quorum."),
@@ -78,6 +80,9 @@ export const clusterNodes = defineCheck({
     const [product, readings] = await Promise.all([readProduct(context), readNodeStates(context)]);
     throwIfNoneIsStopped(context.cluster.name, readings);
     const names = (state: NodeReading["state"]) => namesOf(readings, state);
+    // A stopped node can be started at once. One that times out may still vote, so its restart must wait for the others.
+    const timesOut = ({ failure }: NodeReading): number => Number(failure?.reason === "timeout");
+    const timeoutsLast = readings.toSorted((left, right) => timesOut(left) - timesOut(right));
     return {
       product,
       expected: readings.length,
@@ -92,7 +97,7 @@ export const clusterNodes = defineCheck({
       sealed_nodes: names("sealed"),
       uninitialized_nodes: names("uninitialized"),
       removed_nodes: names("removed"),
-      unreachable_nodes: names("unreachable"),
+      unreachable_nodes: namesOf(timeoutsLast, "unreachable"),
       unknown_nodes: names("unknown"),
       api: listApiAddresses(context.cluster),
       ...describeQuorum(await readTopology(context, readings)),
