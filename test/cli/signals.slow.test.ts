@@ -123,7 +123,8 @@ describe("sealwatch serve, when it is stopped while it reads the runbooks", () =
       await using directory = await temporaryDirectory();
       const config = join(directory.path, "sealwatch.json");
       const clusters = [{ name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:1" }] }];
-      const settings = { listen: "127.0.0.1:0", store: { path: "sealwatch.db" }, clusters };
+      const access = { people: [{ name: "alice", role: "approver", cli: "alice" }] };
+      const settings = { listen: "127.0.0.1:0", store: { path: "sealwatch.db" }, clusters, access };
       // A runbook directory is needed, because the shipped runbooks alone are loaded without a child process.
       await writeFile(config, JSON.stringify({ ...settings, runbooks: { directories: [directory.path] } }));
       const server = spawn(process.execPath, [PROGRAM, "serve", "--config", config], { stdio: "ignore" });
