@@ -158,6 +158,7 @@ class Player {
   async #giveUp(): Promise<void> {
     const status = await this.#look();
     const { open, now, environment } = this.#simulation;
+    if (open.length === 0) return;
     // A wait of minutes is run down to its last seconds.
     const deadlines = open.map(({ phase }) => (phase.name === "waiting" ? phase.deadline : now));
     if (Math.min(...deadlines) - now > 60_000) environment.time.pass(Math.min(...deadlines) - now - 5000);
