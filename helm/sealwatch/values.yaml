@@ -69,7 +69,7 @@ podDisruptionBudget:
 
 persistence:
   # -- With `true`, a volume claim holds the SQLite file. With `false`, open runs are lost when the pod is deleted. If you
-  # set neither, there is a claim unless the exporter runs alone.
+  # set neither, there is a claim if sealwatch has runs, alerts, audit events or snapshots to keep.
   enabled:
   # -- `helm uninstall` keeps the claim, with the timelines of past runs. With `false`, it deletes the claim.
   keep: true

@@ -224,12 +224,24 @@ The metadata of an object for the Prometheus operator. Takes a dict of `root` an
 {{- if not (or ($config.access).people ($config.access).groups $config.slack $config.signIn $config.schedule) -}}true{{- end -}}
 {{- end -}}
 
-{{/* "true" if /var/lib/sealwatch is on a claim, else empty. The exporter alone gets one only if the values ask for it, or name a path on it. */}}
+{{/* "true" if sealwatch stores runs, or something else that must outlive the pod, else empty. The program's `needsStore` has the same condition. */}}
+{{- define "sealwatch.needsStore" -}}
+{{- $config := .Values.config -}}
+{{- $settings := list $config.alertmanager $config.auditLog ($config.serverLogs).push ($config.store).pruneAfter -}}
+{{- range $config.clusters -}}
+{{- $settings = append $settings .restoreDrill -}}
+{{- range .nodes }}{{ $settings = append $settings .auditLog }}{{ end -}}
+{{- range .backups }}{{ $settings = append $settings .take }}{{ end -}}
+{{- end -}}
+{{- if or (without $settings nil) (not (include "sealwatch.exporterOnly" .)) -}}true{{- end -}}
+{{- end -}}
+
+{{/* "true" if /var/lib/sealwatch is on a claim, else empty. Without a store, there is one only if the values ask for it, or name a path on it. */}}
 {{- define "sealwatch.usesClaim" -}}
 {{- $isWanted := .Values.persistence.enabled -}}
 {{- if not (kindIs "bool" $isWanted) -}}
 {{- $isNamed := or .Values.persistence.existingClaim (contains "/var/lib/sealwatch" (toYaml .Values.config)) -}}
-{{- $isWanted = or $isNamed (not (include "sealwatch.exporterOnly" .)) -}}
+{{- $isWanted = or $isNamed (include "sealwatch.needsStore" .) -}}
 {{- end -}}
 {{- if and $isWanted (not (include "sealwatch.sharedStore" .)) -}}true{{- end -}}
 {{- end -}}
@@ -284,7 +296,7 @@ when the values no longer need it, because Helm deletes what an upgrade leaves o
 {{- with rest $folders }}{{ $_ := set $runbooks "directories" . }}{{ end -}}
 {{- end -}}
 {{- $own := dict "listen" "0.0.0.0:9410" "runbooks" $runbooks -}}
-{{- $hasStore := or (include "sealwatch.usesClaim" .) (not (include "sealwatch.exporterOnly" .)) -}}
+{{- $hasStore := or (include "sealwatch.usesClaim" .) (include "sealwatch.needsStore" .) -}}
 {{- if and $hasStore (not (include "sealwatch.sharedStore" .)) -}}
 {{- $_ := set $own "store" (dict "path" "/var/lib/sealwatch/sealwatch.db") -}}
 {{- end -}}

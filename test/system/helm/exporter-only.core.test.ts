@@ -44,7 +44,7 @@ describeWith(["helm"], "the chart where nobody can start a run", () => {
     const release = await render({ config: { clusters, access: { people: [], groups: [] }, schedule: [] } });
 
     expect(rulesOf(release)).toEqual(DISCOVERY_RULES);
-    expect([...release.of("ValidatingAdmissionPolicy"), ...release.of("PersistentVolumeClaim")]).toEqual([]);
+    expect(release.of("ValidatingAdmissionPolicy")).toEqual([]);
   });
 
   it.each([{ serverLogs: { pods: true } }, { auditLog: { callerLabels: true } }])(

@@ -32,6 +32,19 @@ describeWith(["helm"], "the chart and the program", () => {
     expect(release.of("Role").length === 0).toBe(isExporterOnly(configOf(release)));
   });
 
+  it.each([
+    { alertmanager: { token: SECRET } },
+    { auditLog: {} },
+    { serverLogs: { push: { token: SECRET } } },
+    { clusters: [cluster({ backups: [{ name: "s3", s3: { bucket: "backups" }, take: { every: "1h" } }] })] },
+    { clusters: [cluster({ nodes: [{ name: "a", address: "https://a:8200", auditLog: { file: "/audit/a.log" } }] })] },
+  ])("keep on a claim what an exporter stores with %j", async (more) => {
+    const release = await render({ config: { clusters: [cluster()], ...more } });
+
+    expect(needsStore({ ...configOf(release), store: {} })).toBe(true);
+    expect(release.of("PersistentVolumeClaim")).toHaveLength(1);
+  });
+
   it("give the exporter alone a store only on a claim", async () => {
     const config = { clusters: [cluster()] };
 
