@@ -80,7 +80,10 @@ function byHand(admin: Account): StepHandler {
 async function prepareCalls(fixture: DrillFixture) {
   const { cluster } = fixture;
   await writeRunbooks(fixture);
-  const admin = await reconfigureFromInit(fixture);
+  const admin = await reconfigureFromInit(fixture, (config) => ({
+    ...config,
+    clusters: config.clusters.map((entry) => ({ ...entry, readDatabaseConnections: true })),
+  }));
   const cli = async (line: string) =>
     await runLine(
       `VAULT_ADDR=${(await cluster.activeNode()).address} ${cluster.product === "vault" ? "vault" : "bao"} ${line}`,
@@ -94,6 +97,8 @@ async function prepareCalls(fixture: DrillFixture) {
     );
     expect(ended.run).toMatchObject({ result: "resolved", attempts: 1, briefings: { call: { failure: {} } } });
   };
+  await runLine("sealwatch policy approle-auth > again.sh", admin);
+  await runLine(`VAULT_ADDR=${(await cluster.activeNode()).address} sh again.sh`, admin);
   for (const role of JSON.parse(await cli("list -format=json auth/token/roles")))
     await cli(`delete auth/token/roles/${role}`);
   return { cli, tryCall };
