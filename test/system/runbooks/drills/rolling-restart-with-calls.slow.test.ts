@@ -21,7 +21,7 @@ async function startJobRunner(clusterOf: () => OpenBaoCluster) {
     const node = clusterOf().node(name);
     jobs.push(`${operation} ${name}`);
     response.writeHead(202).end();
-    last = last.then(async () => void (operation === "stop" ? await node.kill("SIGTERM") : await node.start()));
+    last = last.then(async () => await (operation === "stop" ? node.kill("SIGTERM") : node.start()));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const calls = ["stop", "start"].map((operation) => ({
