@@ -111,7 +111,7 @@ class Player {
     return { faults: [...this.#faults], prompts, transcript: this.#transcript };
   }
 
-  /** Doing what `status` says must end with every node unsealed on one version, or at a restore. */
+  /** Doing what `status` says must end with every node unsealed on one version. After a rollback, it may end at a restore. */
   async #followStatus(followed: Set<string>): Promise<void> {
     const { state } = this.#simulation.environment.cluster;
     const isWhole = (): boolean =>
@@ -122,7 +122,8 @@ class Player {
       if (this.#isOver || (isWhole() && status.serves)) return;
       const { next, problems } = status;
       // Only a person can choose between a restore and the data that was moved aside (P17).
-      if (next?.step === "restore" || problems.some(({ name }) => name === "unfinished-restore")) return;
+      const isAtRestore = next?.step === "restore" || problems.some(({ name }) => name === "unfinished-restore");
+      if (isAtRestore && this.#play.scenario.runbooks.includes("rollback-upgrade")) return;
       const situation = JSON.stringify([
         state.nodes.map(describeTruth),
         problems.map(({ name }) => name),
