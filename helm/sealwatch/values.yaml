@@ -59,8 +59,8 @@ runbooks:
   # Kubernetes steps in `rbac.extraSteps`.
   directories: []
 
-# -- This many pods run. More than one needs `config.store.postgres`, unless the exporter runs alone. Each pod opens
-# `config.slack.connections` connections to Slack, and Slack allows ten in all.
+# -- This many pods run. More than one needs `config.store.postgres`, unless sealwatch has nothing to keep. Each pod
+# opens `config.slack.connections` connections to Slack, and Slack allows ten in all.
 replicas: 1
 
 podDisruptionBudget:

@@ -236,7 +236,7 @@ The metadata of an object for the Prometheus operator. Takes a dict of `root` an
 {{- if or (without $settings nil) (not (include "sealwatch.exporterOnly" .)) -}}true{{- end -}}
 {{- end -}}
 
-{{/* "true" if /var/lib/sealwatch is on a claim, else empty. Without a store, there is one only if the values ask for it, or name a path on it. */}}
+{{/* "true" if /var/lib/sealwatch is on a claim, else empty. If sealwatch needs no store, the chart uses a claim only if the values ask for a claim, or name a path on it. */}}
 {{- define "sealwatch.usesClaim" -}}
 {{- $isWanted := .Values.persistence.enabled -}}
 {{- if not (kindIs "bool" $isWanted) -}}
@@ -261,13 +261,14 @@ when the values no longer need it, because Helm deletes what an upgrade leaves o
 {{- end -}}
 {{- end -}}
 
-{{/* "true" if two pods may run at once, else empty. Without a shared database, each would carry out runs or take snapshots by itself. */}}
-{{- define "sealwatch.podsMayOverlap" -}}
-{{- $isStateless := and (include "sealwatch.exporterOnly" .) (not (include "sealwatch.usesClaim" .)) -}}
-{{- range .Values.config.clusters -}}
-{{- range .backups }}{{ $isStateless = and $isStateless (not .take) }}{{ end -}}
+{{/* "true" if sealwatch opens a store, else empty. A claim that the values ask for gets a store too. */}}
+{{- define "sealwatch.hasStore" -}}
+{{- or (include "sealwatch.usesClaim" .) (include "sealwatch.needsStore" .) -}}
 {{- end -}}
-{{- if or $isStateless (include "sealwatch.sharedStore" .) -}}true{{- end -}}
+
+{{/* "true" if two pods may run at once, else empty. Without a shared database, each pod would keep a store of its own. */}}
+{{- define "sealwatch.podsMayOverlap" -}}
+{{- if or (not (include "sealwatch.hasStore" .)) (include "sealwatch.sharedStore" .) -}}true{{- end -}}
 {{- end -}}
 
 {{/* "true" if sealwatch reads the logs of Vault's pods, else empty. The exporter alone does so only if `config` asks for it. */}}
@@ -296,8 +297,7 @@ when the values no longer need it, because Helm deletes what an upgrade leaves o
 {{- with rest $folders }}{{ $_ := set $runbooks "directories" . }}{{ end -}}
 {{- end -}}
 {{- $own := dict "listen" "0.0.0.0:9410" "runbooks" $runbooks -}}
-{{- $hasStore := or (include "sealwatch.usesClaim" .) (include "sealwatch.needsStore" .) -}}
-{{- if and $hasStore (not (include "sealwatch.sharedStore" .)) -}}
+{{- if and (include "sealwatch.hasStore" .) (not (include "sealwatch.sharedStore" .)) -}}
 {{- $_ := set $own "store" (dict "path" "/var/lib/sealwatch/sealwatch.db") -}}
 {{- end -}}
 {{- if not (include "sealwatch.readsPodLogs" .) }}{{ $_ := set $own "serverLogs" (dict "pods" false) }}{{ end -}}

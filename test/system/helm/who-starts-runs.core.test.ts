@@ -43,6 +43,8 @@ describeWith(["helm"], "the chart and the program", () => {
 
     expect(needsStore({ ...configOf(release), store: {} })).toBe(true);
     expect(release.of("PersistentVolumeClaim")).toHaveLength(1);
+    const pair = { replicas: 2, persistence: { enabled: false }, config: { clusters: [cluster()], ...more } };
+    await expect(render(pair)).rejects.toThrow("config.store.postgres");
   });
 
   it("give the exporter alone a store only on a claim", async () => {
